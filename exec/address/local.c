@@ -246,6 +246,8 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 	if (count == 1 || (count > 1
 	    && local_self_exact(config, look->machine, look->answers, ret_index)))
 		return 0;
+	if (count > 1 && local_self_primary(config, look->machine, look->answers, ret_index))
+		return 0;
 	if (count > 1) {
 		why_add(why, "%zu nodes of the node list have addresses of this machine; "
 		    "totem.nodeid or the option --nodeid must say which of them this daemon is",

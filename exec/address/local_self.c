@@ -233,3 +233,37 @@ local_self_remember(const char *state_dir, const struct config *config, struct m
 	(void) state_file_write(state_dir, MISNAMED_FILE, machine->host_name,
 	    machine->misnamed ? strlen(machine->host_name) : 0, /* durable= */ true);
 }
+
+/* False also if the name has an address elsewhere, and only a floating one here. */
+static bool
+is_primary_here(const struct machine *machine, const struct resolve_answer *answer)
+{
+	bool is_elsewhere = false, floats_here = false;
+
+	for (size_t i = 0; i < answer->count; i++) {
+		const struct machine_address *ours = machine_has(machine, &answer->address[i]);
+
+		if (machine_is_loopback(&answer->address[i]))
+			continue;
+		if (ours != NULL && !machine_is_floating(machine, ours))
+			return true;
+		is_elsewhere |= ours == NULL;
+		floats_here |= ours != NULL;
+	}
+	return floats_here && !is_elsewhere;
+}
+
+bool
+local_self_primary(const struct config *config, const struct machine *machine,
+    const struct resolve_answer *answers, size_t *ret_index)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < config->node_count; i++) {
+		if (!is_primary_here(machine, &answers[i]))
+			continue;
+		*ret_index = i;
+		count++;
+	}
+	return count == 1;
+}

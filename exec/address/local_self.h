@@ -41,4 +41,9 @@ bool local_self_exact(const struct config *config, const struct machine *machine
 void local_self_recall(const char *state_dir, struct machine *machine);
 void local_self_remember(const char *state_dir, const struct config *config,
     struct machine *machine, size_t index);
+
+/* Several names have addresses of this machine.  True if just one remains without those that have
+ * only a floating address here, and another address elsewhere. */
+bool local_self_primary(const struct config *config, const struct machine *machine,
+    const struct resolve_answer *answers, size_t *ret_index);
 #endif

@@ -17,7 +17,7 @@
 
 struct start;
 
-/* What a helper thread has found out for a reload. */
+/* The lookups that a helper thread has made for a reload. */
 struct start_lookups {
 	struct machine *machine;	/* NULL: it was not read */
 	struct resolve_answer *answers;	/* for new names */

@@ -181,8 +181,8 @@ name_begin(struct start_names *names, size_t index, const char *text,
 	}
 }
 
-/* What is known of the nodes of `next`, in their order.  Without `lookups`, new names stay as the
- * last call left them. */
+/* Fills in the answers for the nodes of `next`.  Without `lookups`, new names stay as the last
+ * call left them. */
 static void
 next_fill(struct start *s, const struct config *next, const struct start_lookups *lookups)
 {

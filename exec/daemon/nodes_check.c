@@ -173,13 +173,11 @@ links_warn(const struct daemon *d, const struct plan_view *next, uint8_t moved, 
 	if (moved != 0 && d->config.verbs)
 		text_add(text, "paths over InfiniBand cannot be probed\n");
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
-		const bool has_group = d->config.transport == CONFIG_TRANSPORT_UDP
-		    && config_has_link(next->config, link);
-		const bool differs = (moved >> link & 1) != 0
-		    || nodes_are_regrouped(&d->config.link[link], &next->config->link[link]);
+		const bool broadcasts = d->config.transport == CONFIG_TRANSPORT_UDP
+		    && next->config->link[link].broadcast != 0;
 
-		if (has_group && differs)
-			text_add(text, "multicast on link %" PRIu32 " cannot be probed\n", link);
+		if (broadcasts && (moved >> link & 1) != 0)
+			text_add(text, "broadcast on link %" PRIu32 " cannot be probed\n", link);
 		if (address_fails(d, next, link, why))
 			text_add(text, "%s\n", why);
 	}
@@ -203,6 +201,29 @@ names_warn(const struct plan_view *next, const struct shell_node *member, struct
 	}
 }
 
+/* With `transport: udp`, a new group moves all paths of its link.  Two nodes need no group. */
+static void
+groups_plan(const struct daemon *d, const struct config *next, struct shell_plan *plan)
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		const struct config_link *setting = &next->link[link];
+		const struct net_address *local = &plan->local[link][0];
+		const bool needs_group = next->node_count > 2 && setting->broadcast == 0;
+		const uint8_t bit = (uint8_t) (1u << link);
+		bool moves = false;
+
+		for (size_t i = 0; i < plan->node_count; i++) {
+			if (nodes_are_regrouped(&d->config.link[link], setting))
+				plan->node[i].moved |= plan->node[i].links & bit;
+			moves |= (plan->node[i].moved & bit) != 0;
+		}
+		if (!moves || !needs_group || local->len == 0)
+			continue;
+		local_multicast(next, link, local->sa.any.sa_family, &plan->group[link].address);
+		plan->group[link].ttl = (uint8_t) setting->ttl;
+	}
+}
+
 static int
 probes_begin(const struct daemon *d, const struct config *next, const struct cs_paths *request,
     struct text *warnings)
@@ -215,6 +236,8 @@ probes_begin(const struct daemon *d, const struct config *next, const struct cs_
 	if (next->node_count == 0 || view.plan->is_removed)
 		return 0;
 	daemon_links_plan(d, &view, &plan);
+	if (d->config.transport == CONFIG_TRANSPORT_UDP)
+		groups_plan(d, next, &plan);
 	for (size_t i = 0; i < plan.node_count; i++) {
 		if (is_member(d, plan.node[i].node_id)) {
 			moved |= plan.node[i].moved;

@@ -102,4 +102,19 @@ size_t links_standby_receive(struct links *links, size_t number, uint32_t link, 
 /* Sends one frame at once, if a socket is bound to the local end. */
 void links_path_send(struct links *links, const struct net_path *path, const uint8_t *data,
     size_t len);
+
+struct net_group {
+	struct net_address address;	/* with its port; len 0: none */
+	uint8_t ttl;
+};
+
+/* group_probe.c.  Joins a group on the interface of `local`, for frames of `len` bytes.  0 or
+ * -errno.  The other functions do nothing with a zeroed or closed socket. */
+int group_probe_open(const struct net_address *local, const struct net_group *group, uint32_t len,
+    struct net_socket *ret_socket);
+void group_probe_close(struct net_socket *one);
+void group_probe_send(struct links *links, const struct net_socket *one, const uint8_t *data,
+    size_t len);
+void group_probe_receive(struct links *links, const struct net_socket *one, net_receive_fn receive,
+    void *host);
 #endif

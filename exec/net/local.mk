@@ -4,7 +4,7 @@ libnet_la_SOURCES = exec/net/address.c exec/net/batch.c exec/net/evidence.c exec
 	exec/net/net.h exec/net/net_internal.h exec/net/peers.c exec/net/receive.c \
 	exec/net/seal.c exec/net/socket.c exec/net/udp.c exec/net/udpu.c
 libnet_la_SOURCES += exec/net/links.c exec/net/links.h exec/net/priority.c
-libnet_la_SOURCES += exec/net/links_internal.h exec/net/standby.c
+libnet_la_SOURCES += exec/net/links_internal.h exec/net/standby.c exec/net/group_probe.c
 libnet_la_SOURCES += exec/net/iba.c exec/net/iba.h exec/net/iba_greeting.c exec/net/iba_greeting.h \
 	exec/net/iba_keeper.c exec/net/iba_keeper.h exec/net/iba_load.c exec/net/iba_path.c \
 	exec/net/verbs.h

@@ -39,7 +39,6 @@
 #define NET_HEADERS_IPV6_BYTES	48u
 
 struct net;
-struct net_socket;
 
 enum net_kind { NET_UDPU, NET_UDP };
 struct verbs_module;		/* exec/net/verbs.h */
@@ -83,6 +82,12 @@ enum net_notice { NET_PORT_OPEN, NET_PORT_LOST, NET_PORT_ABSENT, NET_PORT_ALONE,
 typedef void (*net_notice_fn)(void *host, enum net_notice notice, const char *text,
     uint32_t frame_bytes_max);
 typedef int (*net_thread_start_fn)(pthread_t *ret_thread, void *(*run)(void *), void *argument);
+
+/* A standby socket (standby.c).  Where one is expected, NULL stands for fd[0] of the link. */
+struct net_socket {
+	struct net_address local;	/* len 0: there is no socket */
+	int fd;
+};
 
 struct net_config {
 	enum net_kind kind;

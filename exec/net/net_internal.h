@@ -52,12 +52,6 @@ _Static_assert((NET_HASH_SLOTS & (NET_HASH_SLOTS - 1)) == 0, "hashes are masked"
 _Static_assert(NET_BATCH_MAX >= NET_TRAIN_SEGMENTS_MAX, "one train fits in a batch");
 _Static_assert(NET_SOCKETS_MAX <= NET_FDS_MAX, "all can be polled");
 
-/* A standby socket (standby.c).  Where one is expected, NULL stands for fd[0] of the link. */
-struct net_socket {
-	struct net_address local;	/* len 0: there is no socket */
-	int fd;
-};
-
 struct net_peer_slot {
 	struct net_peer peer;
 	const struct net_socket *via;	/* sends to this peer */
@@ -192,6 +186,10 @@ struct net_transport {
 extern const struct net_transport udpu_transport;	/* udpu.c */
 extern const struct net_transport udp_transport;	/* udp.c */
 extern const struct net_transport iba_transport;	/* iba.c */
+
+/* udp.c: a socket sends to groups, or joins one, on the interface `index`.  0 or -errno. */
+int udp_group_sender_set(int fd, int family, unsigned int index, uint8_t ttl);
+int udp_group_join(int fd, const struct net_address *group, unsigned int index);
 
 struct net {
 	const struct net_transport *transport;

@@ -14,26 +14,32 @@
 #include <net/if.h>
 #include <unistd.h>
 
-static int
-group_send_options(const struct net *net, unsigned int index)
+int
+udp_group_sender_set(int fd, int family, unsigned int index, uint8_t ttl)
 {
-	int fd = net->fd[0], r;
+	int r;
 
-	if (net->broadcast)
-		return socket_option(fd, SOL_SOCKET, SO_BROADCAST, 1);
-	if (net->group.sa.any.sa_family == AF_INET) {
+	if (family == AF_INET) {
 		struct ip_mreqn request = { .imr_ifindex = (int) index };
 
 		if (setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &request, sizeof request) < 0)
 			return -errno;
-		r = socket_option(fd, IPPROTO_IP, IP_MULTICAST_TTL, net->ttl);
+		r = socket_option(fd, IPPROTO_IP, IP_MULTICAST_TTL, ttl);
 		return r < 0 ? r : socket_option(fd, IPPROTO_IP, IP_MULTICAST_LOOP, 1);
 	}
 	r = socket_option(fd, IPPROTO_IPV6, IPV6_MULTICAST_IF, (int) index);
 	if (r < 0)
 		return r;
-	r = socket_option(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, net->ttl);
+	r = socket_option(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, ttl);
 	return r < 0 ? r : socket_option(fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 1);
+}
+
+static int
+group_send_options(const struct net *net, unsigned int index)
+{
+	if (net->broadcast)
+		return socket_option(net->fd[0], SOL_SOCKET, SO_BROADCAST, 1);
+	return udp_group_sender_set(net->fd[0], net->group.sa.any.sa_family, index, net->ttl);
 }
 
 static int
@@ -56,8 +62,8 @@ group_member_set(int fd, const struct net_address *group, unsigned int index, bo
 	return r < 0 ? -errno : 0;
 }
 
-static int
-group_join(int fd, const struct net_address *group, unsigned int index)
+int
+udp_group_join(int fd, const struct net_address *group, unsigned int index)
 {
 	/* Else what others on this host join would come here too. */
 	if (group->sa.any.sa_family == AF_INET)
@@ -74,7 +80,7 @@ net_join(const struct net_join *join)
 
 	/* Works for an interface that is gone, too; its memberships count against the limit. */
 	(void) group_member_set(join->fd, &join->group, join->from, /* member= */ false);
-	r = group_join(join->fd, &join->group, join->to);
+	r = udp_group_join(join->fd, &join->group, join->to);
 	(void) close(join->fd);
 	return r;
 }
@@ -131,7 +137,7 @@ udp_open(struct net *net, const struct net_config *config)
 	r = socket_open(net, config, &net->group, /* shared= */ true, &fd);
 	if (r < 0)
 		return r;
-	return config->broadcast ? 0 : group_join(fd, &net->group, index);
+	return config->broadcast ? 0 : udp_group_join(fd, &net->group, index);
 }
 
 /* One multicast reaches everybody, those that are to be ignored too: then each by itself. */

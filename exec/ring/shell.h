@@ -48,6 +48,7 @@ struct shell_plan {
 	size_t node_count;
 	/* Where this node listens: the address of the link, then its fallbacks, then len 0. */
 	struct net_address local[NET_LINKS_MAX][NET_LOCALS_MAX];
+	struct net_group group[NET_LINKS_MAX];	/* that a moved link must carry too */
 	/* Returns the number of paths.  The preferred one comes first. */
 	size_t (*paths)(const void *source, uint32_t node_id, uint32_t link,
 	    struct net_path ret_paths[NET_PATHS_MAX]);

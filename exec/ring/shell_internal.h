@@ -43,7 +43,8 @@ struct shell_listed {
 	struct pathset *paths[NET_LINKS_MAX];	/* NULL: there are none */
 	struct shell_probed {	/* sets of links, for the file that is not applied yet */
 		uint8_t working;	/* from that node to this one, when the probes began */
-		uint8_t kept, moved, arrived;
+		uint8_t kept, moved;
+		uint8_t unicast, multicast;	/* such a probe has arrived */
 	} probed;
 	uint32_t outside_count;	/* looks in a row at which it was heard but was no member */
 };
@@ -79,6 +80,8 @@ struct shell_probing {
 	uint64_t round;		/* 0: no probes are sent or answered */
 	uint64_t due_ns;	/* of the next ones; 0: never */
 	struct net_address local[NET_LINKS_MAX][NET_LOCALS_MAX];	/* of that file */
+	uint8_t grouped;	/* the links on which multicast is probed */
+	struct net_socket group[NET_LINKS_MAX];
 };
 
 struct shell_trickle {		/* single frames of the token's keeper (shell_pause.c) */

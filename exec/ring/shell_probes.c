@@ -4,7 +4,8 @@
  * Probes the paths of a file before the members agree to it.  Each member sends probes over the
  * paths that the file moves, and judges only those that it receives.  So each direction counts by
  * itself, and no answer needs a way back.  If only one of two files moves their path, as behind
- * NAT, the other member answers each probe over its unchanged paths.
+ * NAT, the other member answers each probe over its unchanged paths.  A link that needs a multicast
+ * group counts only when a probe has arrived through that group too.
  *
  * A probe is encrypted like a frame of the ring:
  *
@@ -22,6 +23,7 @@
 
 #define PROBE_MAGIC	UINT32_C(0x70545343)	/* "CSTp" */
 #define PROBE_VERSION	1u
+#define KIND_OFFSET	6u
 #define PAUSE_NS	(20 * MS_NS)	/* between two probes, and 1 ms more for each node */
 #define NAMED_MAX	2u		/* paths in the description of a result */
 #define SILENT_NS	(1500 * MS_NS)	/* then a member may have crashed or be paused */
@@ -31,6 +33,7 @@ enum probe_kind {
 	PROBE_NEW = 0,		/* over a path of the new file */
 	PROBE_ANSWER = 1,	/* to such a probe, over the paths that stay */
 	PROBE_KEEPALIVE = 2,	/* over the path in use: the sender runs */
+	PROBE_GROUP = 3,	/* to the multicast group of the new file, with recipient 0 */
 };
 
 /* --- sending --------------------------------------------------------------------------------- */
@@ -45,6 +48,21 @@ has_next(const struct pathset *set)
 }
 
 static void
+probe_write(const struct shell *shell, uint32_t recipient, uint32_t link, enum probe_kind kind,
+    uint8_t frame[SHELL_PROBE_BYTES])
+{
+	struct buf_writer out = buf_writer(frame, SHELL_PROBE_BYTES);
+
+	buf_put_u32(&out, PROBE_MAGIC);
+	buf_put_u8(&out, PROBE_VERSION);
+	buf_put_u8(&out, (uint8_t) link);
+	buf_put_u8(&out, (uint8_t) kind);
+	buf_put_u32(&out, shell->config.totem.node_id);
+	buf_put_u32(&out, recipient);
+	buf_put_u64(&out, shell->probing.round);
+}
+
+static void
 probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
     enum probe_kind kind)
 {
@@ -53,19 +71,34 @@ probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 	const bool stays = kind != PROBE_NEW || !has_next(set);
 	const bool tests = kind != PROBE_KEEPALIVE;
 	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = { 0 };
-	struct buf_writer out = buf_writer(frame, sizeof frame);
 
-	buf_put_u32(&out, PROBE_MAGIC);
-	buf_put_u8(&out, PROBE_VERSION);
-	buf_put_u8(&out, (uint8_t) link);
-	buf_put_u8(&out, (uint8_t) kind);
-	buf_put_u32(&out, shell->config.totem.node_id);
-	buf_put_u32(&out, node->node_id);
-	buf_put_u64(&out, shell->probing.round);
+	probe_write(shell, node->node_id, link, kind, frame);
 	for (size_t i = 0; i < set->count; i++)
 		if ((tests && set->entry[i].is_next) || (stays && i == set->used))
 			links_path_send(shell->links, &set->entry[i].path, frame,
 			    tests ? sizeof frame : SHELL_PROBE_BYTES);
+}
+
+static void
+on_group_frame(void *shell, const uint8_t *data, size_t len, const struct net_address *source)
+{
+	(void) source;
+	if (len >= SHELL_PROBE_BYTES && data[KIND_OFFSET] == PROBE_GROUP)
+		(void) shell_probes_take(shell, data, len);
+}
+
+static void
+groups_probe(struct shell *shell)
+{
+	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = { 0 };
+
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		const struct net_socket *group = &shell->probing.group[link];
+
+		probe_write(shell, 0, link, PROBE_GROUP, frame);
+		group_probe_send(shell->links, group, frame, sizeof frame);
+		group_probe_receive(shell->links, group, on_group_frame, shell);
+	}
 }
 
 void
@@ -73,6 +106,7 @@ shell_probes_send(struct shell *shell)
 {
 	cs_assert(shell->probing.round != 0);
 	shell->probing.due_ns = shell_now_ns() + PAUSE_NS + shell->listed_count * MS_NS;
+	groups_probe(shell);
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		const struct shell_listed *node = &shell->listed[i];
 
@@ -97,7 +131,7 @@ probe_count(struct shell *shell, struct shell_listed *node, uint32_t link)
 
 	if (!shell_locals_have(shell->probing.local[link], &path.local))
 		return;
-	node->probed.arrived |= (uint8_t) (1u << link);
+	node->probed.unicast |= (uint8_t) (1u << link);
 	if (!has_next(set))
 		pathset_add(set, &path, PATHSET_KEPT)->is_next = true;
 	entry = pathset_find(set, &path);
@@ -116,8 +150,9 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 	struct shell_listed *node = shell_lists_find(shell, buf_get_u32(&in));
 	const uint32_t recipient = buf_get_u32(&in);
 	const uint64_t round = buf_get_u64(&in);
+	const bool is_for_us = recipient == shell->config.totem.node_id || kind == PROBE_GROUP;
 	const bool is_expected = version == PROBE_VERSION && round != 0
-	    && round == shell->probing.round && recipient == shell->config.totem.node_id;
+	    && round == shell->probing.round && is_for_us;
 	const bool has_paths = node != NULL && link < NET_LINKS_MAX && node->paths[link] != NULL;
 
 	if (!buf_reader_ok(&in) || magic != PROBE_MAGIC)
@@ -125,6 +160,9 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 	if (!is_expected || !has_paths)
 		return true;
 	node->heard_ns = shell_now_ns();
+	/* A member that only answers has not changed its group, and sends no probes to it. */
+	if (kind == PROBE_GROUP || kind == PROBE_ANSWER)
+		node->probed.multicast |= (uint8_t) (1u << link);
 	if (kind >= PROBE_KEEPALIVE)
 		return true;
 	if ((node->probed.moved >> link & 1) != 0)
@@ -136,16 +174,23 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 
 /* --- the result ------------------------------------------------------------------------------ */
 
+static uint8_t
+links_arrived(const struct shell *shell, const struct shell_probed *probed)
+{
+	return probed->unicast & (probed->multicast | (uint8_t) ~shell->probing.grouped);
+}
+
 static enum shell_probes
 node_result(const struct shell *shell, const struct shell_listed *node)
 {
 	const struct shell_probed *probed = &node->probed;
 	const uint64_t silent_ns = shell_now_ns() - node->heard_ns;
-	const bool keeps_path = probed->arrived != 0
+	const uint8_t arrived = links_arrived(shell, probed);
+	const bool keeps_path = arrived != 0
 	    || (shell_links_from(shell, node->node_id) & probed->kept) != 0;
 
-	cs_assert((probed->arrived & ~probed->moved) == 0);
-	if (probed->arrived == probed->moved)
+	cs_assert((arrived & ~probed->moved) == 0);
+	if (arrived == probed->moved)
 		return SHELL_PROBES_ARRIVED;
 	/* Where nothing works now, nothing is lost, and the file may be a step of the repair. */
 	if (probed->working == 0)
@@ -161,7 +206,8 @@ node_result(const struct shell *shell, const struct shell_listed *node)
 static void
 missing_describe(const struct shell *shell, const struct shell_listed *node, struct text *text)
 {
-	const uint32_t link = (uint32_t) __builtin_ctz(node->probed.moved & ~node->probed.arrived);
+	const uint8_t missing = node->probed.moved & (uint8_t) ~links_arrived(shell, &node->probed);
+	const uint32_t link = (uint32_t) __builtin_ctz(missing);
 	const struct net_address *local = &shell->probing.local[link][0];
 	const struct pathset *set = node->paths[link];
 	char from[INET6_ADDRSTRLEN] = "no known address", to[INET6_ADDRSTRLEN];
@@ -173,6 +219,8 @@ missing_describe(const struct shell *shell, const struct shell_listed *node, str
 	    "%u, on link %" PRIu32, text->len > 0 ? "; " : "", node->node_id, from,
 	    shell->config.totem.node_id, net_address_text(local, to, sizeof to),
 	    (unsigned int) ntohs(local->sa.v4.sin_port), link);
+	if ((node->probed.unicast >> link & 1) != 0)
+		text_add(text, " by multicast");
 }
 
 enum shell_probes
@@ -241,6 +289,19 @@ node_prepare(struct shell *shell, const struct shell_plan *plan, const struct sh
 	return 0;
 }
 
+/* A group that cannot be joined stays silent. */
+static void
+groups_open(struct shell *shell, const struct shell_plan *plan)
+{
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		if (plan->group[link].address.len == 0)
+			continue;
+		shell->probing.grouped |= (uint8_t) (1u << link);
+		(void) group_probe_open(&plan->local[link][0], &plan->group[link],
+		    TOTEM_FRAME_BYTES_NARROW, &shell->probing.group[link]);
+	}
+}
+
 int
 shell_probes_begin(struct shell *shell, const struct shell_plan *plan, uint64_t round)
 {
@@ -249,6 +310,8 @@ shell_probes_begin(struct shell *shell, const struct shell_plan *plan, uint64_t 
 	shell_probes_end(shell, /* keeps_paths= */ false);
 	shell->probing.round = round;
 	locals_set(shell, plan->local);
+	if (round != 0)
+		groups_open(shell, plan);
 	for (size_t i = 0; r == 0 && i < plan->node_count; i++)
 		r = node_prepare(shell, plan, &plan->node[i]);
 	return r;
@@ -257,6 +320,8 @@ shell_probes_begin(struct shell *shell, const struct shell_plan *plan, uint64_t 
 void
 shell_probes_end(struct shell *shell, bool keeps_paths)
 {
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
+		group_probe_close(&shell->probing.group[link]);
 	shell->probing = (struct shell_probing) { .round = 0 };
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		struct shell_listed *node = &shell->listed[i];

@@ -254,6 +254,31 @@ START_TEST(nodes_that_could_meet_do)
 }
 END_TEST
 
+/* The name of machine 0 also has the floating address of machine 1, whose host name is no help. */
+START_TEST(floating_address_of_another_name)
+{
+	for (seed = 0; world_next();) {
+		const bool is_drawn = hosts[1].floating != 0 && hosts[1].own_name == OWN_AS_OTHERS
+		    && hosts[1].publishes == PUBLISH_PRIMARY
+		    && files[1].nodes[0].address[0][0] == 'n';
+
+		if (!is_drawn)
+			continue;
+		hosts[1].machine.host_name[0] = 'x';
+		for (size_t i = 0; i < count; i++) {
+			const struct plan_input input = input_of(&hosts[i], 1);
+
+			if (i > 0)
+				answer_add(hosts[i].answers,
+				    address_in(false, 1, hosts[1].floating));
+			REQUIRE(plan_make(&input, &hosts[i].plan, why) == 0);
+			REQUIRE(hosts[i].plan.node_id == i + 1);
+		}
+		all_meet(1);
+	}
+}
+END_TEST
+
 /* A1 and A2, in any order of the answers */
 START_TEST(own_address_is_steady)
 {
@@ -463,6 +488,7 @@ main(void)
 
 	tcase_set_timeout(tc, 600);
 	tcase_add_test(tc, nodes_that_could_meet_do);
+	tcase_add_test(tc, floating_address_of_another_name);
 	tcase_add_test(tc, own_address_is_steady);
 	tcase_add_test(tc, upgrade_keeps_working_paths);
 	tcase_add_test(tc, reload_chooses_as_a_start);

@@ -3,6 +3,7 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/cfgtool/cfgtool_print.h"
 #include "tools/common/json.h"
@@ -91,10 +92,14 @@ status_long(const struct cluster *cluster, unsigned int number)
 		const corosync_cfg_node_t *node = &cluster->node[i];
 		const corosync_cfg_link_t *link = link_of(cluster, node, number);
 		bool outside = link->connected && !node->member && !node->ignored && !node->local;
+		bool is_elsewhere = !node->local && strcmp(link->local_address,
+		    link_of(cluster, cluster->local, number)->address) != 0;
 
 		(void) printf("\t\tnodeid: %10u:\t%s%s%s\n", node->nodeid, node->local ? "localhost"
 		    : link->connected ? "connected" : "disconnected",
 		    node->ignored ? " ignored" : "", outside ? ", not in our ring" : "");
+		if (is_elsewhere && link->connected)
+			(void) printf("\t\t\tuses the local address %s\n", link->local_address);
 		remarks("\t\t\t", node, link);
 	}
 }
