@@ -57,6 +57,7 @@ EXTRA_DIST += test/cluster/python.bash
 cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test test/cluster/outdated.test
 cluster_tests += test/cluster/outdated_votes.test test/cluster/outdated_rejoin.test
+cluster_tests += test/cluster/outdated_yields.test
 cluster_tests += test/cluster/lease.test test/cluster/lease_boot.test test/cluster/lease_time.test
 cluster_tests += test/cluster/replica.test test/cluster/replica_faults.test
 cluster_tests += test/cluster/replica_deploy.test test/cluster/replica_disk.test

@@ -234,12 +234,25 @@ side_lacks(struct nodes side, const struct fact *ring)
 	return nodes_count(side) > 0 && !nodes_meet(side, ring->change->after);
 }
 
+/* Whether the last ring of a daemon had other members. */
+static bool
+ended_with_others(const struct story *story, const struct incident *one)
+{
+	bool has_others = false;
+
+	FACTS_EACH(ring, story)
+		if (ring->kind == FACT_RING && ring->life == one->life)
+			has_others = nodes_count(ring->change->after) > 1;
+	return is_ending(one) && has_others;
+}
+
 /* The time of the first ring in which the nodes of an incident are together again; 0: never. */
 static int64_t
 return_find(const struct story *story, const struct incident *one)
 {
 	const int64_t after = one->excluded_at != 0 ? one->excluded_at : one->to;
 	const bool mutual = is_mutual(one), observed = nodes_count(one->observers) > 0;
+	const bool needs_others = one->cause == CAUSE_PAUSE || ended_with_others(story, one);
 	struct nodes wanted = mutual ? nodes_or(one->gone, one->observers) : away_nodes(one);
 
 	FACTS_EACH(ring, story) {
@@ -257,7 +270,7 @@ return_find(const struct story *story, const struct incident *one)
 			    && life->to < ring->to && nodes_count(wanted) > 2)
 				wanted = nodes_without(wanted, nodes_of(life->node));
 		if (nodes_within(wanted, ring->change->after)
-		    && (one->cause != CAUSE_PAUSE || nodes_count(ring->change->after) != 1)
+		    && (!needs_others || nodes_count(ring->change->after) != 1)
 		    && (!observed || nodes_meet(one->observers, ring->change->after)))
 			return ring->to;
 	}

@@ -87,6 +87,7 @@ struct view {
 	uint32_t own_id;
 	bool has_quorum, quorate;	/* has_quorum: the engine answers */
 	bool has_provider;		/* without one, each part of the cluster has quorum */
+	uint64_t newer_version;		/* the config_version that this node has missed, or 0 */
 	bool has_device, device_votes;	/* a quorum device; it votes for this node */
 	struct quorum_ring_id ring;
 	corosync_cfg_node_t node[VIEW_NODES_MAX];

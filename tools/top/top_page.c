@@ -168,6 +168,8 @@ ring(const struct page *page, const struct view *view)
 		row_add(&row, ", %s, ring %" PRIu32 ".%" PRIx64, !view->quorate ? "NO QUORUM"
 		    : view->has_provider ? "quorum" : "no quorum provider",
 		    view->ring.nodeid, view->ring.seq);
+	if (view->newer_version != 0)
+		row_add(&row, ", NEEDS config_version %" PRIu64, view->newer_version);
 	if (view->witness.exists)
 		row_add(&row, ", %s", view->witness.protects ? "witness" : "UNPROTECTED");
 	if (gathers)

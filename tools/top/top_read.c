@@ -340,6 +340,8 @@ view_fill(struct source *source, struct view *view)
 	    sizeof view->cluster);
 	services_get(source->keys, view);
 	witness_keys_read(source->keys, &view->witness);
+	view->newer_version = 0;
+	(void) cmap_get_uint64(source->keys, "runtime.config.newer_version", &view->newer_version);
 	error = corosync_cfg_local_get(source->cfg, &view->own_id);
 	if (error == CS_OK)
 		error = corosync_cfg_nodes_get(source->cfg, NULL, VIEW_NODES_MAX, &view->node_count,

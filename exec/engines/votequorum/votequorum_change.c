@@ -156,7 +156,10 @@ keys_follow(struct vq *vq)
 		}
 		if (r == -EAGAIN)
 			return false;
-		if (r < 0)
+		if (vq->refused)
+			vq->ops->log(vq->host, LOG_WARNING, "The votes cannot be changed while "
+			    "nodes with a newer config_version refuse this node.");
+		else if (r < 0)
 			vq->ops->log(vq->host, LOG_WARNING, "A key of %s was changed to a number "
 			    "that is not possible with the present nodes.  The votes stay as they "
 			    "are.", expected ? "the expected votes" : "the votes of a node");

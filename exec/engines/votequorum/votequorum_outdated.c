@@ -27,6 +27,7 @@ vq_outdated_read(struct vq *vq)
 	const uint64_t version = version_get(vq, CS_KEY_OUTDATED);
 	const bool is_refused = version_get(vq, CS_KEY_REFUSED) != 0;
 	const bool refusals_have_stopped = vq->refused && !is_refused;
+	const bool was_outdated = vq->outdated;
 
 	vq->refused = is_refused;
 	vq->outdated = is_refused || version != 0;
@@ -35,6 +36,8 @@ vq_outdated_read(struct vq *vq)
 		    "has config_version %" PRIu64 " or has joined a node with that version. If "
 		    "those nodes are lost for good, 'corosync-quorumtool -e' gives quorum without "
 		    "their changes.", version);
+	if (was_outdated && !vq->outdated)
+		vq->ops->log(vq->host, LOG_NOTICE, "The votes of this node count again.");
 }
 
 void

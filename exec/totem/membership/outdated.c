@@ -101,6 +101,33 @@ refuses(const struct totem *t, uint32_t slot)
 	    && peer->version < ring_version(t) && peer->weight <= weight(t) && !belongs(t, peer);
 }
 
+/* Whether most nodes of our list run with our version or a newer one. */
+static bool
+most_are_current(const struct totem *t)
+{
+	size_t listed = 0, current = 0;
+
+	for (size_t i = 0; i < t->peer_count; i++) {
+		const struct peer *peer = &t->peer[i];
+		const bool runs = i == SELF || is_known(t, peer, KNOWN_NS);
+
+		listed += peer->configured;
+		current += peer->configured && runs && peer->version >= t->peer[SELF].version;
+	}
+	return 2 * current > listed;
+}
+
+/* An accepted node keeps out those that its list lacks.  It must not prevent their majority. */
+static bool
+blocks_majority(const struct totem *t, const struct peer *peer)
+{
+	const bool is_older = was_mate(peer) && peer->version < t->peer[SELF].version;
+
+	if (t->quorum != TOTEM_INQUORATE || !is_older || peer->knows_our_peers)
+		return false;
+	return peer->list_hash != list_hash(t) && most_are_current(t);
+}
+
 /* Our ring may have grown since the sender weighed it.  The release f4ec21d5 also refuses former
  * members, which must still be able to form a majority without it. */
 static bool
@@ -117,6 +144,24 @@ would_displace(const struct totem *t, const struct peer *peer)
 	if (!peer->row.ring_unknown || peer->weight < weight(t))
 		return false;
 	return peer->weight >= WEIGHT_QUORATE || peer->version > t->peer[SELF].version;
+}
+
+/* The version with which this probe refuses us.  One that is not above ours means nothing. */
+static uint64_t
+refusing_version(const struct totem *t, uint32_t slot, const struct wire_probe *probe)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool lacks_its_peer = peer->row.hears_unknown || peer->row.ring_unknown;
+	const bool is_in_the_way = t->quorum == TOTEM_INQUORATE && was_mate(peer) && lacks_its_peer;
+
+	if (is_in_the_way && probe->newer_version != 0)
+		return probe->newer_version;
+	if (peer_is_member(t, slot) || !obeys(t, peer))
+		return 0;
+	/* That ring would accept its former member, but we cannot join it. */
+	if (was_mate(peer) && would_displace(t, peer))
+		return probe->version;
+	return probe->newer_version;
 }
 
 bool
@@ -206,6 +251,8 @@ outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 	probe->had_company = t->had_company;
 	probe->knows_peers = probe->version != 0 && !row->ring_unknown && !row->hears_unknown;
 	probe->newer_version = refuses(t, slot) ? ring_version(t) : 0;
+	if (blocks_majority(t, &t->peer[slot]))
+		probe->newer_version = probe->version;
 }
 
 bool
@@ -213,6 +260,7 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 {
 	struct peer *peer = &t->peer[slot];
 	const uint64_t own = t->peer[SELF].version;
+	uint64_t newer;
 
 	peer->version = probe->version;
 	peer->weight = probe->weight;
@@ -224,12 +272,13 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 		member_meet(t, peer);
 	if (refuses(t, slot))
 		totem_notify(t, TOTEM_NOTICE_OUTDATED, peer->node_id, peer->version);
-	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot) && obeys(t, peer)) {
-		t->newer_version = probe->newer_version;
+	newer = refusing_version(t, slot, probe);
+	if (own != 0 && newer > own) {
+		t->newer_version = newer;
 		t->newer_node = peer->node_id;
 		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
 		if (peer->weight >= WEIGHT_QUORATE)
-			refusal_remember(t, peer, probe->newer_version);
+			refusal_remember(t, peer, newer);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
 		return true;
 	}
