@@ -74,7 +74,7 @@ ends "times that overlap count once" 0 "$class, within the budget of 30 s and 8 
 ends "an exceeded budget is no failure" 0 "$class, OVER the budget of 30 s and 6 s|$rest" \
     --budgets budgets ci 0 good.log other.log
 echo 'build:times: prepares 40 100 90' > steps
-rest="The tier user took 85 s.|elapsed processor  class|60 s      90 s  prepares, 1 steps"
+rest="The tier user took 85 s.|elapsed processor  class|60 s      90 s  prepares, 1 step"
 rest+="|$class, within the budget of 30 s and 8 s|elapsed processor  slowest steps"
 rest+="|60 s      90 s  build|20 s       4 s  other|10 s       3 s  good|2 passed, 0 failed"
 TIMED_STEPS=steps ends "the duration includes the build" 0 "$rest" \

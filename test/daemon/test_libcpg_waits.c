@@ -299,7 +299,8 @@ END_TEST
 static void *
 dispatcher_thread(void *argument)
 {
-	(void) cpg_dispatch(*(cpg_handle_t *) argument, CS_DISPATCH_BLOCKING);
+	ck_assert_int_ne(cpg_dispatch(*(cpg_handle_t *) argument, CS_DISPATCH_BLOCKING),
+	    CS_ERR_LIBRARY);
 	return NULL;
 }
 

@@ -301,15 +301,16 @@ pair_produce(void *data)
 		for (size_t w = 0; w < 32; w++)
 			words[w] = i + w;
 		if (ipc_ring_put(&pair->producer, (uint32_t) i, &iov, 1, 0) < 0) {
-			sched_yield();
+			(void) usleep(1);
 			continue;
 		}
 		if (ipc_wish_change(&pair->producer.shared->consumer_wish, 1, 2))
 			pair_ring(pair);
 		i++;
-		if (prng_below(&prng, 64) == 0)		/* let the consumer fall asleep */
-			for (int n = 0; n < 3; n++)
-				sched_yield();
+		/* Let the consumer fall asleep.  Under load, a yield would cost a time slice. */
+		if (prng_below(&prng, 64) == 0)
+			for (int n = 0; n < 6; n++)
+				(void) getppid();
 	}
 	return NULL;
 }
