@@ -22,7 +22,8 @@ check-TESTS: $(check_PROGRAMS) $(check_LTLIBRARIES)
 # The tests of the tier user, and the programs that its scripts call.
 user_parts = $(filter $(shell $(srcdir)/test/queue --list --tier user $(TESTS)),$(check_PROGRAMS)) \
 	$(filter test/unit/% test/cluster/%,$(filter-out $(TESTS),$(check_PROGRAMS))) \
-	test/bench/cpgbench test/replica/judge test/replica/worker test/sim/vc test/sim/vs
+	test/bench/cpgbench test/replica/judge test/replica/worker test/sim/vc test/sim/vs \
+	test/daemon/test_libcpg
 quick_libtool = LIBTOOL=$(abs_top_srcdir)/test/support/quick_libtool
 test-build-user: all
 	$(MAKE) $(quick_libtool) $(user_parts) $(filter test/cluster/%,$(check_LTLIBRARIES))

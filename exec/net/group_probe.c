@@ -49,24 +49,22 @@ group_probe_open(const struct net_address *local, const struct net_group *group,
     struct net_socket *ret_socket)
 {
 	const int family = group->address.sa.any.sa_family;
-	struct net_socket one = { .local = group->address };
 	unsigned int interface, flags;
 	int r = socket_interface_find(local, &interface, &flags);
 
 	if (r < 0)
 		return r;
-	if (family == AF_INET6)
-		one.local.sa.v6.sin6_scope_id = interface;
-	one.fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_UDP);
-	if (one.fd < 0)
+	ret_socket->fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_UDP);
+	if (ret_socket->fd < 0)
 		return -errno;
-	r = length_filter_set(one.fd, len);
+	ret_socket->local = group->address;
+	if (family == AF_INET6)
+		ret_socket->local.sa.v6.sin6_scope_id = interface;
+	r = length_filter_set(ret_socket->fd, len);
 	if (r == 0)
-		r = socket_join(&one, interface, group->ttl);
-	if (r == 0)
-		*ret_socket = one;
-	else
-		(void) close(one.fd);
+		r = socket_join(ret_socket, interface, group->ttl);
+	if (r < 0)
+		group_probe_close(ret_socket);
 	return r;
 }
 

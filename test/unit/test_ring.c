@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <corosync/ipc/ring.h>
 #include "exec/base/prng.h"

@@ -79,7 +79,7 @@ static bool
 belongs(const struct totem *t, const struct peer *peer)
 {
 	if (was_mate(peer))
-		return true;
+		return !peer->row.ring_unknown;	/* see below */
 	/* A ring without quorum also needs the nodes of its list that have just started. */
 	if (peer->list_hash == list_hash(t))
 		return peer->had_company || t->quorum == TOTEM_INQUORATE;
