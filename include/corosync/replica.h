@@ -138,10 +138,15 @@ struct replica_options {
 	 * one start by an operator, never for a program that is started again automatically. */
 	uint32_t restart;
 	__extension__ union {
-		uint32_t reserved[5];	/* must be zero behind the next member */
-		/* 1: when an earlier state is lost, do not begin empty, but wait for the
-		 * directories or for an operator.  Use this with a directory. */
-		uint32_t wait_if_lost;
+		uint32_t reserved[5];	/* must be zero behind the next members */
+		__extension__ struct {
+			/* 1: when an earlier state is lost, do not begin empty, but wait for the
+			 * directories or for an operator.  Use this with a directory. */
+			uint32_t wait_if_lost;
+			/* 1: replica_close() of a leader calls changed() before another replica
+			 * leads.  Otherwise stop acting as the leader before that call. */
+			uint32_t changed_on_close;
+		};
 	};
 	/* The replica keeps its state in this directory, which the library creates.  Each replica
 	 * needs its own.  If it cannot be used, the replica stops with REPLICA_CAUSE_DISK. */
@@ -171,7 +176,8 @@ cs_error_t replica_close(replica_handle_t handle, int timeout_ms, replica_closed
 cs_error_t replica_finalize(replica_handle_t handle);
 
 /* A descriptor that is readable when replica_dispatch() has something to do.  It stays the same
- * when the daemon restarts.  Do not read from it or close it. */
+ * when the daemon restarts.  Do not read from it or close it.  A leader is woken every few seconds,
+ * and loses the lead unless it dispatches within 10 s or two leases, whichever is longer. */
 cs_error_t replica_fd_get(replica_handle_t handle, int *fd);
 
 /* Run callbacks, with the flags of cpg_dispatch().  CS_DISPATCH_ALL returns after 10 ms or some
@@ -201,7 +207,8 @@ cs_error_t replica_status_get(replica_handle_t handle, struct replica_status *st
 /* The own term while this replica leads, and otherwise 0.  This is the number for fencing. */
 cs_error_t replica_leading_term(replica_handle_t handle, uint64_t *term);
 
-/* Stop leading at once, and let another replica lead if one can. */
+/* Stop leading at once.  Another replica can lead when changed() has reported that and returned, or
+ * when the lease ends.  The call does not wait. */
 cs_error_t replica_resign(replica_handle_t handle);
 
 /* Start again after the loss of a majority.  The caller declares that all replicas that are not in

@@ -32,6 +32,16 @@ digest_make(struct replica *replica)
 	(void) pthread_mutex_unlock(&replica->lock);
 }
 
+static bool
+changed_is_wanted(const struct replica *replica)
+{
+	if (replica->callbacks.changed == NULL)
+		return false;
+	if (!flag_read(&replica->closing))
+		return true;
+	return replica->changed_on_close && replica->batch.ends_lead;
+}
+
 /* Called without the lock.  False: this callback or an earlier one has failed. */
 static bool
 job_call(struct replica *replica, const struct job *job, const struct replica_status *status,
@@ -44,12 +54,12 @@ job_call(struct replica *replica, const struct job *job, const struct replica_st
 	if (ok && job->kind == JOB_APPLY)
 		ok = crash_watch(replica, job,
 		    flag_read(&replica->closing) ? NULL : job->cookie) == 0;
+	if (job->kind == JOB_CHANGED && changed_is_wanted(replica))
+		calls->changed(replica->context, status);
 	if (flag_read(&replica->closing))
 		return ok;
 	if (ok && job->kind == JOB_DIGEST)
 		digest_make(replica);
-	if (job->kind == JOB_CHANGED && calls->changed != NULL)
-		calls->changed(replica->context, status);
 	if (job->requested && calls->done != NULL)
 		calls->done(replica->context, job->cookie,
 		    ok || job->kind == JOB_DONE ? job->outcome : REPLICA_UNKNOWN);
@@ -68,6 +78,7 @@ batch_take(struct replica *replica, int count_max, uint64_t now_ns)
 	    && (batch->count == 0 || batch->job[batch->count - 1].kind == JOB_APPLY)
 	    && core_job(&replica->core, &batch->job[batch->count], now_ns))
 		batch->count++;
+	batch->ends_lead = replica->core.lease.notice == NOTICE_RUNS;
 }
 
 /* Slow commands may follow quick ones, so a part of the batch may be left for the next call.  That
@@ -96,8 +107,10 @@ batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
 	*now_ns = shell_now_ns(replica);
 	count = pauses ? called : left;
 	replica->batch.next += count;
+	/* changed() also runs after a failure, so it fails only by not being called. */
 	for (int i = 0; i < count; i++)
-		core_job_end(&replica->core, &jobs[i], i >= good && good < called);
+		core_job_end(&replica->core, &jobs[i],
+		    jobs[i].kind == JOB_CHANGED ? i >= called : i >= good && good < called);
 	core_worked(&replica->core, command_count, *now_ns - begin_ns);
 	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->mute)
 		snapshot_make(replica);

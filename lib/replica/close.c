@@ -117,6 +117,8 @@ close_tick(struct core *core, uint64_t now_ns)
 {
 	struct closing *close = &core->close;
 	const struct view *view = &core->view;
+	const uint64_t flags = HELLO_CLOSING | HELLO_DECLINES;
+	const bool hands_over = view->active && !core->lease.awaits_notice;
 	uint64_t end_ns = close->deadline_ns;
 
 	if (close->state == CLOSE_NONE || core_has_closed(core))
@@ -129,9 +131,9 @@ close_tick(struct core *core, uint64_t now_ns)
 	if (core->stopped || core->member_count == 0 || core->round.refused
 	    || (core->origin == 0 && !view->counts_me && !core->round.open))
 		end_ns = 0;
-	else if (view->active && (view->said & HELLO_CLOSING) == 0)
+	else if (hands_over && (view->said & flags) != flags)
 		view_ask_round(core);
-	else if (view->active && view->settled)
+	else if (hands_over && view->settled)
 		end_ns = least(end_ns, close_step(core, now_ns));
 	if (now_ns < end_ns)
 		return end_ns;

@@ -59,6 +59,15 @@ protocol_run(struct replica *replica)
 	return replica->out_len > 0 ? least(next_ns, now_ns + RESEND_NS) : next_ns;
 }
 
+static bool
+dispatch_is_due(const struct replica *replica)
+{
+	const struct core *core = &replica->core;
+	const bool has_ended = (core->stopped && !core->holds) || replica->closing;
+
+	return core_has_job(core) || core->health.probe_ns != 0 || has_ended;
+}
+
 /* True: the caller must write to `jobs_fd`. */
 static bool
 jobs_announce(struct replica *replica)
@@ -73,8 +82,7 @@ jobs_announce(struct replica *replica)
 	}
 	if (replica->closing && !replica->mute && core_has_job(core))
 		(void) pthread_cond_broadcast(&replica->ended);
-	if (replica->jobs_signalled || replica->in_jobs
-	    || !(core_has_job(core) || (core->stopped && !core->holds) || replica->closing))
+	if (replica->jobs_signalled || replica->in_jobs || !dispatch_is_due(replica))
 		return false;
 	replica->jobs_signalled = true;
 	return true;

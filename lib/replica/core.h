@@ -132,6 +132,9 @@ struct lease {
 	uint64_t given_ns;		/* until then the program may believe that it leads */
 	uint64_t busy_ns;		/* since then commands wait and no job has ended; 0: not */
 	uint64_t ask_ns;		/* no round for another leader before this time */
+	/* The call of changed() that reports the end of the lead.  Each renewal makes it owed. */
+	enum { NOTICE_NONE, NOTICE_OWED, NOTICE_RUNS } notice;
+	bool awaits_notice;		/* it has stepped down, but lets no other one lead yet */
 	bool resigns, stalled;
 	bool vacant;			/* all declined in the last round */
 };
@@ -242,6 +245,10 @@ struct check {				/* the comparison of digests */
 struct health {
 	uint64_t hangs, told;		/* flags; the others know of the second ones */
 	uint64_t claim_count;
+	uint64_t probe_ns;		/* since then the host should wake the program; 0: not */
+	uint64_t next_probe_ns;
+	uint64_t patience_ns;		/* for a program that dispatches rarely; 0: it does not */
+	bool unresponsive;		/* it has left the wake-up undispatched for too long */
 	uint64_t look_ns, awake_ns;	/* the last tick, and the first one after a pause */
 	uint64_t view_ns, late_ns;	/* until the second one a late member may have the turn */
 };
@@ -426,7 +433,10 @@ void core_restart_withdraw(struct core *core);
 void core_replace_withdraw(struct core *core);
 /* Go on behind the command that has failed.  CS_ERR_NOT_EXIST: it has another index. */
 cs_error_t core_skip(struct core *core, uint64_t index);
+/* Another replica may lead when the JOB_CHANGED that reports this has ended, or the lease has. */
 void core_resign(struct core *core);
+/* After core_resign() or core_close(), for a program that gets no such report. */
+void core_notice_waive(struct core *core);
 /* The host goes on as before, until core_has_closed(). */
 void core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns);
 bool core_has_closed(const struct core *core);

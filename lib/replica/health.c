@@ -9,6 +9,8 @@
 #define LOOK_NS		SEC_NS
 #define DISK_HANG_NS	(5 * SEC_NS)
 #define PROGRAM_HANG_NS	(10 * SEC_NS)
+#define PROBE_NS	(3 * SEC_NS)	/* between two wake-ups of a leader's program */
+#define PROBE_LEASES	2
 
 static uint64_t
 claims_find(const struct core *core)
@@ -32,6 +34,39 @@ has_lasted(const struct health *health, uint64_t begin_ns, uint64_t limit_ns)
 	return begin_ns != 0 && health->look_ns >= most(begin_ns, health->awake_ns) + limit_ns;
 }
 
+/* A program that returns after the timeout may just dispatch rarely, and could then never use the
+ * lead.  So it gets twice as long as it took, until it answers promptly again. */
+void
+health_dispatched(struct core *core)
+{
+	struct health *health = &core->health;
+	const uint64_t took_ns = health->look_ns - health->probe_ns;
+
+	if (health->probe_ns == 0)
+		return;
+	if (health->unresponsive)
+		health->patience_ns = 2 * took_ns;
+	else if (took_ns < LOOK_NS)
+		health->patience_ns = 0;
+	health->unresponsive = false;
+	health->probe_ns = 0;
+	health->next_probe_ns = health->look_ns + PROBE_NS;
+}
+
+/* An idle program has no jobs that would show a hang.  Beats call this often enough. */
+static void
+program_probe(struct core *core, uint64_t now_ns)
+{
+	struct health *health = &core->health;
+	const uint64_t usual_ns = most(PROGRAM_HANG_NS, PROBE_LEASES * core->settings.lease_ns);
+	const uint64_t limit_ns = most(usual_ns, health->patience_ns);
+	const bool is_watched = core->lease.until_ns > now_ns || health->patience_ns != 0;
+
+	if (is_watched && health->probe_ns == 0 && now_ns >= health->next_probe_ns)
+		health->probe_ns = now_ns;
+	health->unresponsive = has_lasted(health, health->probe_ns, limit_ns);
+}
+
 /* A pause of the whole process is no fault of the disk or of a callback. */
 uint64_t
 health_tick(struct core *core, uint64_t now_ns)
@@ -43,12 +78,15 @@ health_tick(struct core *core, uint64_t now_ns)
 	health->look_ns = now_ns;
 	health->hangs = has_lasted(health, core->disk.write_ns, DISK_HANG_NS) ? HEALTH_DISK_HANGS
 	    : 0;
-	if (has_lasted(health, core->lease.busy_ns, PROGRAM_HANG_NS))
+	program_probe(core, now_ns);
+	if (health->unresponsive || has_lasted(health, core->lease.busy_ns, PROGRAM_HANG_NS))
 		health->hangs |= HEALTH_PROGRAM_HANGS;
 	/* After a skip or a restore, the store writes nothing until it has a snapshot. */
 	if (core->disk.replaced && (core->offer.has_failed || health->hangs != 0))
 		health->hangs |= HEALTH_NO_SYNC;
-	return core->disk.write_ns != 0 || core->lease.busy_ns != 0 ? now_ns + LOOK_NS : NEVER;
+	if (core->disk.write_ns == 0 && core->lease.busy_ns == 0 && health->probe_ns == 0)
+		return NEVER;
+	return now_ns + LOOK_NS;
 }
 
 void

@@ -13,11 +13,59 @@
 #define DRIFT_SHARE	64	/* the leader stops earlier by this part, because clocks differ */
 #define STALL_LEASES	2	/* so long may commands wait without the end of a job */
 
-bool
-lease_is_declined(const struct core *core)
+static bool
+is_ineligible(const struct core *core)
 {
 	return core->lease.resigns || core->lease.stalled || core->close.state != CLOSE_NONE
 	    || core->failed != 0 || core->backlog.declines || suspect_waits(core);
+}
+
+/* A round that chose another leader before the release would make that wait for the whole lease. */
+bool
+lease_is_declined(const struct core *core)
+{
+	return !core->lease.awaits_notice && (is_ineligible(core) || core->health.unresponsive);
+}
+
+static bool
+may_lead(const struct core *core)
+{
+	if (core->lease.awaits_notice || is_ineligible(core))
+		return false;
+	/* Programs that dispatch only for their own commands would otherwise have no leader. */
+	return !core->health.unresponsive || core->lease.vacant;
+}
+
+/* Only a program that steps down gives up the deadlines that it has read. */
+static void
+lease_release(struct lease *lease)
+{
+	if (!lease->awaits_notice)
+		return;
+	assert(lease->until_ns == 0);
+	lease->awaits_notice = false;
+	lease->given_ns = 0;
+}
+
+void
+core_notice_waive(struct core *core)
+{
+	core->lease.notice = NOTICE_NONE;
+	lease_release(&core->lease);
+}
+
+void
+lease_notice_begin(struct core *core)
+{
+	if (core->lease.notice == NOTICE_OWED && core->status.leader_until_ns == 0)
+		core->lease.notice = NOTICE_RUNS;
+}
+
+void
+lease_notice_end(struct core *core)
+{
+	if (core->lease.notice == NOTICE_RUNS)
+		core_notice_waive(core);
 }
 
 void
@@ -26,7 +74,10 @@ core_resign(struct core *core)
 	struct lease *lease = &core->lease;
 
 	lease->resigns = lease->holder == core->settings.id;
-	lease->until_ns = lease->given_ns = lease->ask_ns = 0;
+	lease->until_ns = lease->ask_ns = 0;
+	lease->awaits_notice = true;
+	if (lease->notice == NOTICE_NONE)
+		lease_release(lease);
 }
 
 static void
@@ -139,7 +190,7 @@ lease_renew(struct core *core, uint64_t now_ns)
 	const uint64_t until_ns = echo + length_ns - length_ns / DRIFT_SHARE;
 
 	if (echo == 0 || until_ns <= now_ns || core->view.electorate.founding
-	    || lease_is_declined(core) || core->backlog.yields)
+	    || !may_lead(core) || core->backlog.yields)
 		return;
 	if (lease->until_ns <= now_ns) {
 		if (now_ns < lease->others_ns || core->restoring != RESTORE_NONE
@@ -150,6 +201,19 @@ lease_renew(struct core *core, uint64_t now_ns)
 	}
 	lease->until_ns = most(lease->until_ns, until_ns);
 	lease->given_ns = most(lease->given_ns, until_ns);
+	lease->notice = NOTICE_OWED;
+}
+
+/* A replica that closes needs the rest of its time to hand over its vote.  It then declines the
+ * lead without a release, and the others wait for the lease. */
+static uint64_t
+notice_deadline_ns(const struct core *core)
+{
+	if (!core->lease.awaits_notice)
+		return NEVER;
+	if (core->close.state != CLOSE_NONE)
+		return least(core->lease.given_ns, core->close.hurry_ns);
+	return core->lease.given_ns;
 }
 
 /* Beats call it often enough.  It asks for a round if that would bring a better leader. */
@@ -165,8 +229,12 @@ leader_watch(struct core *core, uint64_t now_ns)
 		lease->busy_ns = now_ns;
 	lease->stalled = lease->busy_ns != 0
 	    && now_ns >= lease->busy_ns + STALL_LEASES * core->settings.lease_ns;
-	if (lease_is_declined(core))
+	if (now_ns >= notice_deadline_ns(core))
+		lease->awaits_notice = false;
+	if (!may_lead(core))
 		lease->until_ns = 0;
+	if (lease->awaits_notice)
+		return;
 	/* A new history needs no leader yet, and another round could undo a restore. */
 	if (!core->view.synced || core->view.electorate.founding || now_ns < lease->ask_ns
 	    || core->close.state != CLOSE_NONE)
@@ -178,12 +246,11 @@ leader_watch(struct core *core, uint64_t now_ns)
 	}
 }
 
-uint64_t
-lease_tick(struct core *core, uint64_t now_ns)
+static uint64_t
+beats_tick(struct core *core, uint64_t now_ns)
 {
 	struct lease *lease = &core->lease;
 
-	leader_watch(core, now_ns);
 	if (!core->view.active)
 		return NEVER;
 	if (lease->holder == core->settings.id) {
@@ -197,6 +264,13 @@ lease_tick(struct core *core, uint64_t now_ns)
 		lease->leader_nodeid = 0;
 	}
 	return lease->silent_ns;
+}
+
+uint64_t
+lease_tick(struct core *core, uint64_t now_ns)
+{
+	leader_watch(core, now_ns);
+	return least(beats_tick(core, now_ns), notice_deadline_ns(core));
 }
 
 uint8_t *

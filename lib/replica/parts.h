@@ -139,6 +139,7 @@ uint8_t *check_output(struct core *core, struct wire_head *head, uint8_t *at, ui
 uint64_t health_flags(const struct core *core);
 void health_begin(struct core *core, uint64_t now_ns);
 void health_deliver(struct core *core, uint64_t sender, uint64_t flags);
+void health_dispatched(struct core *core);
 uint64_t health_tick(struct core *core, uint64_t now_ns);
 uint8_t *health_output(struct core *core, struct wire_head *head, uint8_t *at);
 /* A voter with one of the flags, or NULL. */
@@ -161,6 +162,9 @@ void backlog_snapshot_note(struct core *core, size_t bytes, uint64_t took_ns);
 bool backlog_replay_is_long(struct core *core, uint64_t snapshot_index);
 
 bool lease_is_declined(const struct core *core);
+/* At the start and the end of JOB_CHANGED. */
+void lease_notice_begin(struct core *core);
+void lease_notice_end(struct core *core);
 void lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
 void lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid,
     const struct wire_beat *beat, uint64_t now_ns);

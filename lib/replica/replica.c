@@ -119,11 +119,11 @@ replica_in_callback(const struct replica *replica)
 static bool
 options_are_valid(const struct replica_options *options)
 {
-	for (size_t i = 1; i < sizeof options->reserved / sizeof options->reserved[0]; i++)
+	for (size_t i = 2; i < sizeof options->reserved / sizeof options->reserved[0]; i++)
 		if (options->reserved[i] != 0)
 			return false;
 	return options->count <= REPLICA_COUNT_MAX && options->restart <= 1
-	    && options->wait_if_lost <= 1
+	    && options->wait_if_lost <= 1 && options->changed_on_close <= 1
 	    && (options->directory == NULL || options->directory[0] != '\0')
 	    && options->lease_ms <= LEASE_MS_MAX
 	    && (options->lease_ms == 0 || options->lease_ms >= LEASE_MS_MIN);
@@ -153,6 +153,8 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	if (options->restart != 0)
 		core_restart(&replica->core);
 	replica->digest = options->digest;
+	replica->changed_on_close = options->changed_on_close != 0
+	    && replica->callbacks.changed != NULL;
 	replica->directory = settings.durable ? strdup(options->directory) : NULL;
 	replica->users = 1;
 	replica->making.file = replica->crash_fd = -1;
@@ -232,13 +234,29 @@ handover_goes_on(struct replica *replica)
 	    && !(replica->mute && (last || asked || silent));
 }
 
+/* The program hears of the loss even if there is no time or no replica for a handover. */
+static void
+notice_deliver(struct replica *replica)
+{
+	while (replica->core.lease.notice != NOTICE_NONE && !replica->mute)
+		if (replica->dispatching)
+			shell_wait(replica, &replica->ended, CLOSE_LOOK_NS);
+		else if (jobs_run(replica, false) == 0)
+			return;
+}
+
+/* Without changed_on_close the program has stopped acting as the leader.  It may also have freed or
+ * locked what changed() uses. */
 static void
 handover_run(struct replica *replica, uint64_t deadline_ns)
 {
 	if (replica->in_jobs && !replica->dispatching)
 		(void) jobs_run(replica, false);
 	core_close(&replica->core, deadline_ns, shell_now_ns(replica));
+	if (!replica->changed_on_close)
+		core_notice_waive(&replica->core);
 	shell_settle(replica);
+	notice_deliver(replica);
 	while (handover_goes_on(replica) && shell_now_ns(replica) < deadline_ns) {
 		if (replica->mute || replica->dispatching || jobs_run(replica, false) == 0)
 			shell_wait(replica, &replica->ended, CLOSE_LOOK_NS);
@@ -284,7 +302,8 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 	if (client_handle_close(&handles, handle) != CS_OK)
 		return replica_leave(handle, replica, CS_ERR_BAD_HANDLE);
 	deadline_ns = shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
-	__atomic_store_n(&replica->mute, mute || replica_in_callback(replica), __ATOMIC_RELAXED);
+	if (mute || replica_in_callback(replica))
+		__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
 	__atomic_store_n(&replica->closing, true, __ATOMIC_RELAXED);
 	pthread_cleanup_push(close_abandon, replica);
 	handover_run(replica, deadline_ns);
@@ -356,6 +375,7 @@ dispatch_run(struct replica *replica, cs_dispatch_flags_t flags, int cancel_stat
 	bool readable = flags == CS_DISPATCH_ONE && poll(&fd, 1, 0) > 0;
 
 	for (;;) {
+		const bool was_woken = replica->core.health.probe_ns != 0;
 		const int count = jobs_run(replica, once);
 
 		if (replica->closing)
@@ -364,8 +384,9 @@ dispatch_run(struct replica *replica, cs_dispatch_flags_t flags, int cancel_stat
 			return CS_ERR_FAILED_OPERATION;
 		if (flags == CS_DISPATCH_ALL || readable || (once && count > 0))
 			return CS_OK;
+		/* A program may take any other result for an error after a readable descriptor. */
 		if (flags == CS_DISPATCH_ONE_NONBLOCKING)
-			return CS_ERR_TRY_AGAIN;
+			return was_woken ? CS_OK : CS_ERR_TRY_AGAIN;
 		dispatch_wait(replica, cancel_state);
 	}
 }
@@ -481,6 +502,8 @@ replica_resign(replica_handle_t handle)
 	if (replica == NULL)
 		return CS_ERR_BAD_HANDLE;
 	core_resign(&replica->core);
+	if (replica->callbacks.changed == NULL)
+		core_notice_waive(&replica->core);
 	shell_settle(replica);
 	return replica_leave(handle, replica, CS_OK);
 }

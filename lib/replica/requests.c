@@ -191,6 +191,7 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 		rest_ns = requests_end(core, now_ns, false) * REQUEST_LOOK_NS;
 		core->requests.earliest_ns = most(core->requests.earliest_ns, now_ns + rest_ns);
 	}
+	health_dispatched(core);
 	if (!core_has_job(core))
 		return false;
 	*job = (struct job) { .kind = JOB_DONE };
@@ -199,6 +200,7 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 	} else if (core->status_changed) {
 		job->kind = JOB_CHANGED;
 		core->status_changed = false;
+		lease_notice_begin(core);
 	} else if (core->restoring == RESTORE_DUE) {
 		job->kind = JOB_RESTORE;
 		job->snapshot = core->restore;
@@ -231,6 +233,7 @@ void
 core_job_end(struct core *core, struct job *job, bool failed)
 {
 	core->lease.busy_ns = 0;
+	health_dispatched(core);
 	if (job->kind == JOB_APPLY) {
 		assert(core->applying > 0);
 		core->applying--;
@@ -247,6 +250,8 @@ core_job_end(struct core *core, struct job *job, bool failed)
 			core->restoring = RESTORE_NONE;
 		if (failed)
 			core_stop(core, "The callback restore has failed.");
+	} else if (job->kind == JOB_CHANGED && !failed) {
+		lease_notice_end(core);
 	} else if (job->kind == JOB_SNAPSHOT && failed) {
 		core->offer.state = OFFER_NONE;
 		core->offer.outdated = false;

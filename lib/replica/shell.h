@@ -52,6 +52,7 @@ struct nodes {
 
 struct batch {				/* jobs that the core has given out */
 	int next, count;		/* those before `next` have ended */
+	bool ends_lead;			/* its JOB_CHANGED reports that */
 	struct job job[BATCH_MAX];
 };
 
@@ -61,6 +62,7 @@ struct replica {
 	replica_handle_t handle;
 	unsigned int users;		/* the handle and the threads */
 	bool closing;			/* the program hears no more of requests and the status */
+	bool changed_on_close;		/* except that it has lost the lead */
 	bool mute;			/* no callback begins at all */
 	bool closed, thread_runs;
 	struct core core;
