@@ -185,6 +185,7 @@ events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit
 	const bool announce = jobs_announce(replica);
 	eventfd_t count;
 
+	unfinished_tick(replica, now_ns);
 	fds[FD_WAKE].fd = replica->wake_fd;
 	fds[FD_CHILD].fd = replica->making.child != 0 ? replica->making.pipe.fd : -1;
 	for (int i = 0; i < FD_COUNT; i++)

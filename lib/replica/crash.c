@@ -4,6 +4,7 @@
  * Notes which command has crashed the program.  Only the thread in apply() writes that note, from
  * the handler of a signal that the process has caused itself.  So a kill accuses no command.  The
  * signal then goes to the earlier handler, such as that of SAM or of Python's faulthandler.
+ * unfinished.c notes the other ways in which apply() can end a program.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -22,6 +23,13 @@ struct watch {				/* of one thread */
 	_Alignas(16) char stack[STACK_BYTES];
 };
 
+struct call {				/* of apply() */
+	struct replica *replica;
+	const struct job *job;
+	struct watch *watch;		/* may be NULL */
+	int result;
+};
+
 static pthread_key_t watch_key;
 static bool has_key;
 static pid_t watched_pid;		/* A child of apply() may crash too. */
@@ -29,21 +37,21 @@ static struct sigaction earlier[NSIG];
 
 /* A note that a power failure loses is written again by the next crash, so it needs no sync.
  * The file is not truncated, so that a kill during a repeated crash leaves it whole. */
-static void
-note_write(struct replica *replica, const struct job *job)
+bool
+crash_note_write(const struct replica *replica, const char *file, const struct job *job)
 {
 	const struct wire_suspect suspect = { replica->core.origin, job->position,
 	    suspect_sum(&job->entry->head, job->data) };
 	uint8_t head[SUSPECT_BYTES + sizeof job->entry->head];
-	const int fd = openat(replica->crash_fd, SUSPECT_CRASH_FILE,
-	    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	const int fd = openat(replica->crash_fd, file, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	bool is_written;
 
 	(void) wire_put(suspect_put(head, &suspect), &job->entry->head, sizeof job->entry->head);
 	if (fd < 0)
-		return;
-	if (write(fd, head, sizeof head) > 0 && write(fd, job->data, job->len) >= 0)
-		replica->crash_position = job->position;
+		return false;
+	is_written = write(fd, head, sizeof head) > 0 && write(fd, job->data, job->len) >= 0;
 	(void) close(fd);
+	return is_written;
 }
 
 static void
@@ -53,10 +61,11 @@ on_signal(int number, siginfo_t *info, void *context)
 	const struct watch *watch = pthread_getspecific(watch_key);
 	const bool is_fault = info->si_code > 0;
 	const bool is_own = getpid() == watched_pid && (is_fault || info->si_pid == watched_pid);
+	const bool is_accused = is_own && watch != NULL && watch->job != NULL;
 	const int error = errno;
 
-	if (is_own && watch != NULL && watch->job != NULL)
-		note_write(watch->replica, watch->job);
+	if (is_accused && crash_note_write(watch->replica, SUSPECT_CRASH_FILE, watch->job))
+		watch->replica->crash_position = watch->job->position;
 	errno = error;
 	if (next->sa_handler == SIG_DFL || ((unsigned int) next->sa_flags & SA_RESETHAND) != 0)
 		(void) signal(number, SIG_DFL);
@@ -66,6 +75,16 @@ on_signal(int number, siginfo_t *info, void *context)
 		next->sa_handler(number);
 	else if (!is_fault || number == SIGTRAP || number == SIGSYS)
 		(void) raise(number);	/* The other faults are repeated when this returns. */
+}
+
+/* This is no proof against the command, because the handler of a signal may have called exit(). */
+static void
+on_program_exit(void)
+{
+	const struct watch *watch = has_key ? pthread_getspecific(watch_key) : NULL;
+
+	if (watch != NULL && watch->job != NULL && getpid() == watched_pid)
+		unfinished_end(watch->replica, watch->job, false);
 }
 
 static void
@@ -85,6 +104,7 @@ signals_catch(void)
 	static const int numbers[] = { SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP, SIGSYS };
 
 	has_key = pthread_key_create(&watch_key, watch_free) == 0;
+	(void) atexit(on_program_exit);
 	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0] && has_key; i++) {
 		struct sigaction action;
 
@@ -131,25 +151,44 @@ file_outdate(struct replica *replica, const char *file, uint64_t *position, cons
 
 /* This also runs when apply() throws an exception that the program catches. */
 static void
-watch_end(struct watch **watch)
+call_end(const struct call *call)
 {
-	if (*watch != NULL)
-		(*watch)->job = NULL;
+	if (call->watch != NULL)
+		call->watch->job = NULL;
+	unfinished_end(call->replica, call->job, call->result == 0);
+}
+
+static int
+apply_call(const struct replica *replica, const struct job *job, void *cookie)
+{
+	if (job->data == NULL)
+		return 0;
+	return replica->callbacks.apply(replica->context, job->data, job->len, cookie);
+}
+
+static int
+apply_watch(struct replica *replica, const struct job *job, void *cookie)
+{
+	struct call call __attribute__((cleanup(call_end))) = { .replica = replica, .job = job,
+	    .watch = job->data != NULL ? watch_get() : NULL, .result = -1 };
+
+	unfinished_begin(replica, job);
+	if (call.watch != NULL) {
+		call.watch->replica = replica;
+		call.watch->job = job;
+	}
+	call.result = apply_call(replica, job, cookie);
+	return call.result;
 }
 
 int
 crash_watch(struct replica *replica, const struct job *job, void *cookie)
 {
-	struct watch *watch __attribute__((cleanup(watch_end)))
-	    = replica->crash_fd >= 0 && job->data != NULL ? watch_get() : NULL;
-	int result = 0;
+	int result;
 
-	if (watch != NULL) {
-		watch->replica = replica;
-		watch->job = job;
-	}
-	if (job->data != NULL)
-		result = replica->callbacks.apply(replica->context, job->data, job->len, cookie);
+	if (replica->crash_fd < 0)
+		return apply_call(replica, job, cookie);
+	result = apply_watch(replica, job, cookie);
 	file_outdate(replica, SUSPECT_CRASH_FILE, &replica->crash_position, job);
 	file_outdate(replica, SUSPECT_SKIP_FILE, &replica->skip_position, job);
 	return result;
@@ -163,5 +202,6 @@ crash_prepare(struct replica *replica)
 	replica->crash_fd = fcntl(replica->disk.directory.fd, F_DUPFD_CLOEXEC, 0);
 	replica->crash_position = replica->core.crash.position;
 	replica->skip_position = replica->core.recorded.position;
+	unfinished_prepare(replica);
 	__atomic_store_n(&watched_pid, getpid(), __ATOMIC_RELAXED);
 }

@@ -13,7 +13,7 @@ libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica
 	lib/replica/backlog.c lib/replica/suspect.c lib/replica/suspect.h
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
-	lib/replica/crash.c \
+	lib/replica/crash.c lib/replica/unfinished.c \
 	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \
 	lib/replica/operator.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
 # The cleanup handlers must also run when a callback throws an exception of C++.

@@ -62,7 +62,7 @@ void
 shell_put(struct replica *replica)
 {
 	const int fds[] = { replica->fd, replica->jobs_fd, replica->timer_fd, replica->wake_fd,
-	    replica->crash_fd };
+	    replica->crash_fd, replica->unfinished.replay_fd };
 
 	if (__atomic_sub_fetch(&replica->users, 1, __ATOMIC_ACQ_REL) > 0)
 		return;
@@ -157,7 +157,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	    && replica->callbacks.changed != NULL;
 	replica->directory = settings.durable ? strdup(options->directory) : NULL;
 	replica->users = 1;
-	replica->making.file = replica->crash_fd = -1;
+	replica->making.file = replica->crash_fd = replica->unfinished.replay_fd = -1;
 	replica->batch_count = 1;
 	replica->count = replica->core.count = options->count;
 	replica->timer_ns = NEVER;
@@ -264,7 +264,14 @@ handover_run(struct replica *replica, uint64_t deadline_ns)
 	}
 }
 
-/* The directory is free when its thread has ended. */
+static bool
+directory_is_in_use(const struct replica *replica)
+{
+	return replica->disk.runs
+	    || (replica->unfinished.thread_runs && !replica_in_callback(replica));
+}
+
+/* The directory is free when its threads have ended. */
 static void
 threads_end(struct replica *replica, uint64_t deadline_ns)
 {
@@ -275,7 +282,7 @@ threads_end(struct replica *replica, uint64_t deadline_ns)
 	shell_settle(replica);
 	while ((replica->dispatching && !replica_in_callback(replica))
 	    || (replica->thread_runs && shell_now_ns(replica) < left_ns)
-	    || (replica->disk.runs && shell_now_ns(replica) < most(left_ns, deadline_ns)))
+	    || (directory_is_in_use(replica) && shell_now_ns(replica) < most(left_ns, deadline_ns)))
 		shell_wait(replica, &replica->ended, LEAVE_WAIT_NS);
 }
 

@@ -56,6 +56,15 @@ struct batch {				/* jobs that the core has given out */
 	struct job job[BATCH_MAX];
 };
 
+struct unfinished {			/* for SUSPECT_UNFINISHED_FILE */
+	const struct job *job;		/* atomic; NULL: apply() does not run */
+	uint64_t position;		/* atomic; of a note that stays; 0: none */
+	uint64_t replay_end;		/* of the log at the start; 0: the program has passed it */
+	int replay_fd;			/* -1: the file is not open */
+	uint64_t seen, seen_ns;		/* the position of `job`, and since when */
+	bool thread_runs;
+};
+
 struct replica {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;		/* a thread or a dispatch has ended */
@@ -88,6 +97,7 @@ struct replica {
 	struct making making;
 	int crash_fd;			/* the directory, which may outlast its thread; -1: none */
 	uint64_t crash_position, skip_position;	/* of the files of suspect.h; 0: none */
+	struct unfinished unfinished;
 	struct notes notes;
 
 	int wake_fd;			/* of the thread */
@@ -129,10 +139,18 @@ void disk_reopen(struct replica *replica);
 void disk_place(struct replica *replica, uint32_t nodeid);
 void disk_wake(struct replica *replica, uint64_t now_ns);
 /* Without the lock.  Returns the result of apply(), and leaves a note in the directory if the
- * program crashes in it. */
+ * program ends in it. */
 int crash_watch(struct replica *replica, const struct job *job, void *cookie);
 /* After the directory was loaded. */
 void crash_prepare(struct replica *replica);
+/* Without the lock, and safe in a signal handler.  False: the file cannot be written. */
+bool crash_note_write(const struct replica *replica, const char *file, const struct job *job);
+void unfinished_prepare(struct replica *replica);
+/* Without the lock, around each JOB_APPLY of a replica with a directory. */
+void unfinished_begin(struct replica *replica, const struct job *job);
+void unfinished_end(struct replica *replica, const struct job *job, bool is_applied);
+/* At least once a second. */
+void unfinished_tick(struct replica *replica, uint64_t now_ns);
 void shell_note(const struct core *core, const char *text);
 /* This one gives up the lock while it waits for the daemon.  `cmap` may be 0. */
 void shell_notes_write(struct replica *replica, cmap_handle_t cmap);

@@ -5,6 +5,10 @@
  * writes the first one during a crash, and corosync-replicatool records a skip in the second one.
  * Such a file has SUSPECT_FORMAT and a wire_suspect.  After a crash the entry follows, because the
  * journal may lack it.  A file has no effect unless the log has the entry that it names.
+ *
+ * A third file names the command that was under way when the program exited, failed or was killed.
+ * That command may be innocent, so only the tool uses the file.  It has the same format, but the
+ * entry may be missing if the journal has it.
  */
 #ifndef REPLICA_SUSPECT_H
 #define REPLICA_SUSPECT_H
@@ -15,6 +19,7 @@
 #define SUSPECT_BYTES		(sizeof(uint64_t) + sizeof(struct wire_suspect))
 #define SUSPECT_CRASH_FILE	"replica.crash"
 #define SUSPECT_SKIP_FILE	"replica.skip"
+#define SUSPECT_UNFINISHED_FILE	"replica.unfinished"
 
 uint64_t suspect_sum(const struct wire_entry *head, const uint8_t *data);
 uint8_t *suspect_put(uint8_t *at, const struct wire_suspect *suspect);

@@ -24,6 +24,8 @@ struct finding {
 	struct store store;
 	struct core core;
 	struct entry *crashed;		/* the command of `core.crash`; NULL: there is none */
+	struct entry *unfinished;	/* without a crash, the one that was under way */
+	struct wire_suspect unfinished_note;
 };
 
 static void *
@@ -50,28 +52,42 @@ core_prepare(struct core *core)
 	core_init(core, &settings);
 }
 
-/* The note of a crash is outdated if the journal shows that the replica has got past it. */
-static void
-suspects_find(const struct files *files, struct finding *finding)
+/* Returns the command that the file names, or NULL.  A note is outdated if the journal shows that
+ * the replica has got past it. */
+static struct entry *
+note_read(const struct files *files, const char *file, const struct core *core,
+    struct wire_suspect *note)
 {
-	struct core *core = &finding->core;
-	const struct wire_suspect crash = core->crash = suspect_read(files, SUSPECT_CRASH_FILE);
 	static uint64_t room[(sizeof(struct entry) + REPLICA_COMMAND_MAX) / sizeof(uint64_t) + 1];
 	struct entry *entry = (void *) room;
 	struct wire_entry *head = &entry->head;
 
-	core->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
-	if (crash.position == 0 || crash.origin != core->origin)
-		return;
-	if (crash.position <= core->commit && !suspect_is_logged(core, &crash))
-		return;
-	if (files->read(files->context, SUSPECT_CRASH_FILE, SUSPECT_BYTES, head, sizeof *head) != 0)
-		return;
+	*note = suspect_read(files, file);
+	if (suspect_is_logged(core, note)) {
+		entry = log_at(&core->log, note->position - 1);
+		return entry->head.len != WIRE_BARRIER ? entry : NULL;
+	}
+	if (note->position <= core->commit || note->origin != core->origin)
+		return NULL;
+	if (files->read(files->context, file, SUSPECT_BYTES, head, sizeof *head) != 0)
+		return NULL;
 	wire_copy(head, head, sizeof *head);
-	if (head->len <= REPLICA_COMMAND_MAX && files->read(files->context, SUSPECT_CRASH_FILE,
-	    SUSPECT_BYTES + sizeof *head, entry->data, (size_t) head->len) == 0
-	    && suspect_sum(head, entry->data) == crash.sum)
-		finding->crashed = entry;
+	if (head->len > REPLICA_COMMAND_MAX || files->read(files->context, file,
+	    SUSPECT_BYTES + sizeof *head, entry->data, (size_t) head->len) != 0)
+		return NULL;
+	return suspect_sum(head, entry->data) == note->sum ? entry : NULL;
+}
+
+static void
+suspects_find(const struct files *files, struct finding *finding)
+{
+	struct core *core = &finding->core;
+
+	core->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
+	finding->crashed = note_read(files, SUSPECT_CRASH_FILE, core, &core->crash);
+	if (finding->crashed == NULL)
+		finding->unfinished = note_read(files, SUSPECT_UNFINISHED_FILE, core,
+		    &finding->unfinished_note);
 }
 
 /* Returns the findings for the present file and for the one that a start has set aside. */
@@ -136,6 +152,8 @@ finding_show(const struct finding *finding)
 	    core->log.base, core->restore.total, core->commit, core->log.end);
 	if (finding->crashed != NULL)
 		printf("Crashed:   at position %" PRIu64 "\n", core->crash.position);
+	if (finding->unfinished != NULL)
+		printf("Under way: position %" PRIu64 "\n", finding->unfinished_note.position);
 	if (suspect_is_logged(core, &core->recorded))
 		printf("Skip:      recorded for position %" PRIu64 "\n", core->recorded.position);
 }
@@ -241,8 +259,15 @@ crashed_run(char **paths)
 	struct stat status;
 	const struct finding *finding = findings_make(paths[0], &status);
 
+	if (finding->unfinished != NULL) {
+		if (!options.raw && !options.json)
+			puts("This command was under way when the program exited, failed or hung. "
+			    "It need not be the cause.");
+		command_show(finding, finding->unfinished_note.position, finding->unfinished);
+		return;
+	}
 	if (finding->crashed == NULL)
-		fail("No command has crashed the program of %s. A kill or an exit does not count. "
+		fail("No command has crashed the program of %s, and none is noted as under way. "
 		    "If apply() has failed, start the programs, and give their name.", paths[0]);
 	command_show(finding, finding->core.crash.position, finding->crashed);
 }
@@ -267,6 +292,8 @@ suspect_require(const struct finding *finding, const char *text)
 		fail("The position must be a number above %" PRIu64 ", because the snapshot has "
 		    "the commands up to there.", core->log.base);
 	entry = position <= core->log.end ? log_at(&core->log, position - 1) : NULL;
+	if (finding->unfinished != NULL && position == finding->unfinished_note.position)
+		entry = finding->unfinished;
 	if (entry == NULL || entry->head.len == WIRE_BARRIER)
 		fail("The directory has no command at position %" PRIu64 ". It has not arrived, "
 		    "or is skipped already.", position);
