@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""One handle of libcorosync_replica, for threads and for asyncio.  Only `leave()` waits."""
+"""One handle of libcorosync_replica, for threads and for asyncio.
+
+Only `leave()` waits, and the constructor if it has a directory.
+"""
 
 from __future__ import annotations
 
@@ -180,6 +183,18 @@ def to_bytes(data: Data, what: str = "a command") -> bytes:
         raise TypeError(f"{what} must be bytes, not {type(data).__name__}{advice}") from None
 
 
+def _is_async(callback: object) -> bool:
+    return any(inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function)
+               for function in (callback, getattr(callback, "__call__", None)))
+
+
+def _coroutine_refuse(name: str, result: object) -> None:
+    """A lambda or a decorator can hide that a callback is defined with async."""
+    if inspect.iscoroutine(result):
+        result.close()
+        raise TypeError(f"{name}() must not be defined with async")
+
+
 class Program(NamedTuple):
     """The callbacks and the options of the program."""
 
@@ -206,9 +221,9 @@ class Machine:
         if not 0 < len(raw) <= NAME_BYTES_MAX or b"\0" in raw:
             raise NameTooLongError(self.what, 13, f"a name has 1 to {NAME_BYTES_MAX} bytes, and "
                                    "none of them is zero")
-        callbacks = program.apply, program.snapshot, program.restore
-        if any(map(inspect.iscoroutinefunction, callbacks)):
-            raise TypeError("apply(), snapshot() and restore() must not be defined with async")
+        for field, value in program._asdict().items():
+            if _is_async(value):
+                raise TypeError(f"{field}() must not be defined with async")
         self.lock = threading.Lock()
         """It is held while a callback uses the state."""
         self.closed = False
@@ -218,6 +233,11 @@ class Machine:
         self.side_failure: BaseException | None = None      # of snapshot() or digest()
         self.process = os.getpid()
         self.program = program
+        self.notice_is_owed = False
+        """The last call of changed() has reported that this replica leads."""
+        self.stepped_down = threading.Event()
+        """It is clear from then on, until a call that reports the loss has returned."""
+        self.stepped_down.set()
         self._seen = (ReplicaState.CONNECTING, ReplicaCause.NONE)
         self._origin, self._remark = 0, ""
         self._digest_has_failed = False
@@ -357,6 +377,21 @@ class Machine:
                              "restart")
         self._check(code)
 
+    def step_down(self) -> None:
+        """Report the loss of the lead, after the last dispatch and before `leave()`.
+
+        The others wait for `leave()` or for the end of the lease.  Unlike with the library's option
+        changed_on_close, the callback runs in its usual thread, and can still read the status.
+        """
+        if not self.notice_is_owed:
+            return
+        native = _native.ReplicaStatus()
+        _native.replica.resign(self._handle)
+        if _native.replica_quick.status_get_2(self._handle, native) != CS_OK:
+            native.reason = b"The replica has left the group."
+        native.leader_until_ns = 0
+        self._status_report(_status_from(native))
+
     def leave(self, timeout: float) -> None:
         """See replica_close(3).  It may run the callbacks of `program` in this thread."""
         self.closed = True
@@ -435,8 +470,8 @@ class Machine:
         with self.lock:
             try:
                 # string_at() cannot copy 2 GiB.
-                self.program.restore(
-                    (ctypes.c_char * length).from_address(data).raw if length > 0 else b"")
+                _coroutine_refuse("restore", self.program.restore(
+                    (ctypes.c_char * length).from_address(data).raw if length > 0 else b""))
                 return 0
             except BaseException as failure:
                 self.failure = failure
@@ -513,8 +548,20 @@ class Machine:
             self._stranger = stranger
             log.warning("%s ignores messages of node %d process %d, which is no replica",
                         self.what, *stranger)
+        self._status_report(status)
+
+    def _status_report(self, status: ReplicaStatus) -> None:
+        if self.program.changed is None:
+            return
+        leads = self.notice_is_owed = status.leader_until != 0
+        if leads:
+            self.stepped_down.clear()
+        if leads and self.closed:       # Another thread may be handing the lead over already.
+            return
         try:
-            if self.program.changed is not None:
-                self.program.changed(status)
+            _coroutine_refuse("changed", self.program.changed(status))
         except Exception:
             log.exception("%s: the callback changed() has failed", self.what)
+        finally:
+            if not leads:
+                self.stepped_down.set()

@@ -22,7 +22,8 @@ from . import _native
 from ._typing import Self
 from ._worker import Job, Result, Worker, lock_timeout, with_callbacks, without_signals
 from .errors import CS_ERR_LIBRARY, CS_ERR_TIMEOUT, CS_ERR_TRY_AGAIN, CS_OK
-from .errors import BadHandleError, NoDaemonError, TimedOutError, TryAgainError, check, error_from
+from .errors import BadHandleError, NoDaemonError, NotSupportedError, TimedOutError, TryAgainError
+from .errors import check, error_from
 
 Event = TypeVar("Event")
 
@@ -216,6 +217,10 @@ class Source(Connection, Generic[Event]):
 
     def __init__(self, library: _native.Library, what: str, connect: Callable[..., int],
                  inbox: Inbox[Event], timeout: float | None) -> None:
+        if not hasattr(select, "epoll"):
+            raise NotSupportedError(what, 19, f"{type(self).__name__} needs select.epoll, which "
+                                    "the monkey patching of gevent removes; use it in a process "
+                                    "without that")
         self._inbox = inbox
         self._ended = False
         self._pipe: tuple[int, ...] = ()

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import _signal      # type: ignore[import]  # The wrappers of `signal` are too slow for a dispatch.
 import ctypes
+import os
 import queue
 import signal
 import sys
@@ -17,6 +18,8 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, Generic, TypeVar
+
+from . import _gevent
 
 Result = TypeVar("Result")
 
@@ -35,6 +38,10 @@ def lock_timeout(timeout: float | None) -> float:
 
 def thread_start(function: Callable[[], object]) -> threading.Thread:
     """Start a thread that neither takes the program's signals nor delays its exit."""
+    if _gevent.has_patched_threads():
+        thread = threading.Thread(target=_gevent.run, args=[function], name="corosync", daemon=True)
+        thread.start()
+        return thread
     thread = threading.Thread(target=function, name="corosync", daemon=True)
     before = signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
     try:
@@ -52,14 +59,14 @@ def with_callbacks(dispatch: Callable[[], Result], escaped: Callable[[BaseExcept
     only print it, so `escaped` gets it.  Handlers run only in the main thread.
     """
     def unraisable(event: Any) -> None:
-        if "ctypes callback" in (event.err_msg or ""):
+        if "ctypes callback" in (event.err_msg or "") and os.getpid() == process:
             escaped(event.exc_value)
         else:
             before(event)
 
     if threading.current_thread() is not threading.main_thread():
         return dispatch()
-    before = sys.unraisablehook
+    before, process = sys.unraisablehook, os.getpid()
     try:
         sys.unraisablehook = unraisable
         return dispatch()
@@ -80,27 +87,38 @@ def without_signals(function: Callable[[], Result]) -> Result:
 
 @contextmanager
 def stop_deferred() -> Iterator[None]:
-    """Run the program's handlers of SIGINT and SIGTERM after the block, or at a second signal."""
+    """Run the program's handlers of SIGINT and SIGTERM after the block, or at a second signal.
+
+    A child that is forked in the block may never leave it, so nothing is deferred there.
+    """
+    process, is_inside = os.getpid(), True
     is_main = threading.current_thread() is threading.main_thread()
+    is_greenlet = (not is_main and _gevent.has_patched_threads()
+                   and threading.get_native_id() == process)
     handlers = {number: handler for number in (signal.SIGINT, signal.SIGTERM)
-                if is_main and callable(handler := _signal.getsignal(number))}
+                if (is_main or is_greenlet) and callable(handler := _signal.getsignal(number))}
     waiting: list[Any] = []
 
     def defer(number: Any, frame: Any) -> None:
-        waiting.append(number)
-        if len(waiting) > 1:
-            handlers[waiting.pop()](number, frame)
+        if is_inside and not waiting and os.getpid() == process:
+            waiting.append(number)
+        else:
+            handlers[number](number, frame)
 
     try:
         for number in handlers:
             _signal.signal(number, defer)
         yield
     finally:
+        is_inside = False       # A callback may have saved `defer`, and install it again later.
         for number, handler in handlers.items():
             if _signal.getsignal(number) is defer:
                 _signal.signal(number, handler)
         for number in waiting:
-            handlers[number](number, None)
+            if is_greenlet:
+                _gevent.call_in_hub(handlers[number], number, None)
+            else:
+                handlers[number](number, None)
 
 
 class ProgramSignals:
@@ -108,6 +126,7 @@ class ProgramSignals:
 
     def __init__(self) -> None:
         self._mask = _SignalSet()
+        self._has_greenlets = _gevent.has_patched_threads()
         _libc.pthread_sigmask(signal.SIG_BLOCK, None, self._mask)
 
     def call(self, function: Callable[[], Result]) -> Result:
@@ -115,6 +134,9 @@ class ProgramSignals:
 
         A pending signal stays blocked, because the program wants to take it itself.
         """
+        if self._has_greenlets:
+            with stop_deferred():
+                return function()
         mask, before = _SignalSet(), _SignalSet()
         _libc.sigpending(mask)
         _libc.sigorset(mask, mask, self._mask)

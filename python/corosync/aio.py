@@ -8,6 +8,7 @@ No call blocks the event loop, and `asyncio.wait_for()` limits each, also when t
 from __future__ import annotations
 
 import asyncio
+import functools
 import time
 from collections import deque
 from collections.abc import Callable
@@ -36,11 +37,61 @@ def _future_run(future: Future[Result], function: Callable[[], Result]) -> None:
             future.set_exception(failure)
 
 
-async def _in_thread(function: Callable[[], Result]) -> Result:
-    """Like `asyncio.to_thread()`, but `asyncio.run()` does not wait for a cancelled call."""
+async def _in_thread(function: Callable[[], Result],
+                     discard: Callable[[Result], object] | None = None) -> Result:
+    """Like `asyncio.to_thread()`, but `asyncio.run()` does not wait for a cancelled call.
+
+    `discard` gets the result of such a call, also in a thread.
+    """
+    def abandon(_: object) -> None:
+        if discard is not None and not future.cancelled() and future.exception() is None:
+            thread_start(functools.partial(discard, future.result()))
+
     future: Future[Result] = Future()
     thread_start(lambda: _future_run(future, function))
-    return await asyncio.wrap_future(future)
+    try:
+        return await asyncio.wrap_future(future)
+    except asyncio.CancelledError:
+        future.add_done_callback(abandon)
+        raise
+
+
+class _Turns:
+    """Concurrent calls proceed in their order.  Unlike `asyncio.Lock`, it belongs to no loop."""
+
+    def __init__(self) -> None:
+        self.waiting: deque[asyncio.Future[None]] = deque()     # Only the first one is done.
+
+    async def acquire(self, timeout: float | None = None) -> bool:
+        """Wait for the earlier calls.  False: the time has run out."""
+        turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self.waiting.append(turn)
+        self._give()
+        has_turn = False
+        try:
+            if not turn.done():
+                await asyncio.wait([turn], timeout=timeout)
+            has_turn = turn.done()
+            return has_turn
+        finally:
+            if not has_turn:
+                self.waiting.remove(turn)
+                self._give()
+
+    def release(self) -> None:
+        """Let the next call proceed."""
+        self.waiting.popleft()
+        self._give()
+
+    def _give(self) -> None:
+        if self.waiting and not self.waiting[0].done():
+            self.waiting[0].set_result(None)
+
+    async def __aenter__(self) -> None:
+        await self.acquire()
+
+    async def __aexit__(self, *cause: object) -> None:
+        self.release()
 
 
 def _in_loop(function: Callable[..., Result]) -> Callable[..., Result]:
@@ -64,6 +115,7 @@ class AsyncSource(Generic[Event]):
         self._connect = connect
         self._waiting: set[asyncio.Future[None]] = set()
         self._calls = 0
+        self._senders, self._receivers = _Turns(), _Turns()
 
     async def open(self) -> Self:
         """Connect.  `async with` does it, too."""
@@ -84,13 +136,14 @@ class AsyncSource(Generic[Event]):
 
         Raises `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
-        await self._turn()
-        while True:
-            source = self._opened()
-            event = source._take()
-            if event is not None:
-                return event
-            await self._readable(source)
+        async with self._receivers:
+            await self._turn()
+            while True:
+                source = self._opened()
+                event = source._take()
+                if event is not None:
+                    return event
+                await self._readable(source)
 
     async def _turn(self) -> None:
         """Let other tasks run now and then, also when there is always something to do."""
@@ -162,11 +215,16 @@ class BaseGroup(AsyncSource[Event]):
         """Send a message to all members, this process included.
 
         The call waits while the cluster is congested.  Use `asyncio.wait_for()` to limit that.
+        Concurrent calls send in the order in which they began.
         """
+        raw = to_bytes(data)
+        async with self._senders:
+            await self._send(raw, safe)
+
+    async def _send(self, raw: bytes, safe: bool) -> None:
         joined = self._joined()
         await self._turn()
         pause = FIRST_PAUSE
-        raw = to_bytes(data)
         while not (await _in_thread(lambda: joined._offer(raw, safe, time.monotonic()))
                    if len(raw) > joined._atomic_bytes else joined._offer(raw, safe, None)):
             if joined._wait_for_room(0):
@@ -175,12 +233,13 @@ class BaseGroup(AsyncSource[Event]):
                 continue
             await asyncio.sleep(pause)
             pause = min(2 * pause, LONGEST_PAUSE)
-        if joined._keep_up(len(data)):
+        if joined._keep_up(len(raw)):
             self._stop_waiting(joined)
 
     async def leave(self) -> None:
         """Leave the group.  Iteration ends after the event that says so."""
-        await _in_thread(self._joined().leave)
+        async with self._senders:
+            await _in_thread(self._joined().leave)
 
 
 class Group(BaseGroup[group.GroupEvent]):
@@ -233,30 +292,32 @@ class Replica(Generic[Result]):
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
                                 directory, version, digest, wait_if_lost)
-        # Commands that wait for room keep their order.  Only the first future is done.
-        self._turns: deque[asyncio.Future[None]] = deque()
+        self._turns = _Turns()      # of commands that wait for room
+        self._openers = _Turns()
 
     async def open(self) -> Self:
         """Start the replica.  `async with` does it, too."""
-        if self._machine is None:
-            self._machine = Machine(self._name, self._program)
-            self._watch(self._machine)
+        start = functools.partial(Machine, self._name, self._program)
+        async with self._openers:
+            if self._machine is None:
+                # A directory must be read, and the previous process may still have its lock.
+                self._machine = (start() if self._program.directory is None
+                                 else await _in_thread(start, lambda machine: machine.leave(0)))
+                self._watch(self._machine)
         return self
 
     async def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:
         """Hand over and leave.  See `corosync.Replica.close()`."""
-        if self._machine is None:
-            return ReplicaClosed.KEPT
-        machine = self._machine
-        if not machine.closed:
-            self._unwatch(machine)
-            program = machine.program
-            machine.program = program._replace(
-                apply=_in_loop(program.apply), restore=_in_loop(program.restore), fork=False,
-                snapshot=_in_loop(program.snapshot), digest=None)
-            self._leaving = asyncio.create_task(_in_thread(lambda: machine.leave(timeout)))
-        if self._leaving is not None:
-            await asyncio.shield(self._leaving)
+        async with self._openers:
+            if self._machine is None:
+                return ReplicaClosed.KEPT
+            machine = self._machine
+        try:
+            if not machine.closed:
+                self._leave_begin(machine, timeout)
+        finally:        # An exception of changed() or of a signal handler must not cost the state.
+            if self._leaving is not None:
+                await asyncio.shield(self._leaving)
         return machine.outcome
 
     async def wait_ready(self, timeout: float | None = None) -> ReplicaStatus:
@@ -305,7 +366,7 @@ class Replica(Generic[Result]):
         return None if self._machine is None else self._machine.leading_term()
 
     def resign(self) -> None:
-        """Stop leading at once, and let another replica lead if one can."""
+        """Stop leading at once.  Another replica can lead when `changed` has reported that."""
         self._opened().resign()
 
     def restart(self) -> None:
@@ -332,36 +393,43 @@ class Replica(Generic[Result]):
         asyncio.get_running_loop().remove_reader(machine.descriptor)
         machine.requests_abandon()
 
+    def _leave_begin(self, machine: Machine, timeout: float) -> None:
+        self._unwatch(machine)
+        program = machine.program
+        machine.program = program._replace(
+            apply=_in_loop(program.apply), restore=_in_loop(program.restore), fork=False,
+            snapshot=_in_loop(program.snapshot), digest=None)
+        try:
+            with stop_deferred():
+                machine.step_down()
+        finally:
+            self._leaving = asyncio.create_task(_in_thread(lambda: machine.leave(timeout)))
+
     def _abort(self, machine: Machine) -> None:
         if not machine.closed:
             self._unwatch(machine)
-            machine.leave(0)
+            try:
+                machine.step_down()
+            finally:
+                machine.leave(0)
 
     async def _begin(self, command: bytes | None, timeout: float | None) -> asyncio.Future[Any]:
         machine = self._opened()
         future: asyncio.Future[Any] = asyncio.get_running_loop().create_future()
         deadline = deadline_from(timeout)
-        if not self._turns and machine.offer(command, time_left(deadline), future):
+        if not self._turns.waiting and machine.offer(command, time_left(deadline), future):
             return future
-        turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._turns.append(turn)
-        self._turn_give()
-        try:
-            await asyncio.wait([turn], timeout=time_left(deadline))
-            pause = FIRST_PAUSE
-            while turn.done() and time_left(deadline) != 0:
-                if machine.offer(command, time_left(deadline), future):
-                    return future
-                await asyncio.sleep(time_left(deadline, pause) or 0)
-                pause = min(2 * pause, LONGEST_PAUSE)
-        finally:
-            self._turns.remove(turn)
-            self._turn_give()
+        if await self._turns.acquire(time_left(deadline)):
+            try:
+                pause = FIRST_PAUSE
+                while time_left(deadline) != 0:
+                    if machine.offer(command, time_left(deadline), future):
+                        return future
+                    await asyncio.sleep(time_left(deadline, pause) or 0)
+                    pause = min(2 * pause, LONGEST_PAUSE)
+            finally:
+                self._turns.release()
         raise machine.error(applied_nowhere=True, reason="too many are open")
-
-    def _turn_give(self) -> None:
-        if self._turns and not self._turns[0].done():
-            self._turns[0].set_result(None)
 
     def _dispatch(self, machine: Machine) -> None:
         """Run the callbacks.  A handler that ended the program in one would cost the state."""

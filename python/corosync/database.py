@@ -10,7 +10,7 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import struct
-from collections.abc import Iterator, MutableMapping
+from collections.abc import ItemsView, Iterator, MutableMapping, ValuesView
 from enum import Enum, IntEnum
 from typing import Any, NamedTuple, Union
 
@@ -114,6 +114,25 @@ def _key(key: str) -> bytes:
     return raw
 
 
+class _Items(ItemsView[str, Value]):
+    _mapping: Database
+
+    def __iter__(self) -> Iterator[tuple[str, Value]]:
+        for key in self._mapping:
+            if (value := self._mapping.get(key)) is not None:
+                yield key, value
+
+
+class _Values(ValuesView[Value]):
+    _mapping: Database
+
+    def __iter__(self) -> Iterator[Value]:
+        return (value for _, value in self._mapping.items())
+
+    def __contains__(self, value: object) -> bool:
+        return value in iter(self)
+
+
 class Database(Connection, MutableMapping[str, Value]):
     """The database as a dictionary.
 
@@ -152,6 +171,14 @@ class Database(Connection, MutableMapping[str, Value]):
             return isinstance(key, str) and self.type(key) is not None
         except (KeyError, NameTooLongError):
             return False
+
+    def items(self) -> ItemsView[str, Value]:
+        """Return the keys with their values.  Iteration skips a key that vanishes meanwhile."""
+        return _Items(self)
+
+    def values(self) -> ValuesView[Value]:
+        """Return the values.  Iteration skips a key that vanishes meanwhile."""
+        return _Values(self)
 
     def keys_of(self, prefix: str) -> Iterator[str]:
         """Iterate over all keys that begin with the prefix, in the order of their bytes."""

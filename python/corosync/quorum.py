@@ -117,7 +117,8 @@ class Votes(Connection):
             super().__init__(_native.votequorum, "votes",
                              lambda handle: _native.votequorum.initialize(handle, None), timeout)
         except NoDaemonError:
-            with Quorum(timeout=timeout):
+            with Connection(_native.quorum, "quorum", lambda handle: _native.quorum.initialize(
+                    handle, None, ctypes.byref(ctypes.c_uint32())), timeout):
                 pass        # The daemon runs.
             raise NotSupportedError("votes", 19, "votequorum is not the quorum provider; see "
                                     "votequorum(5)") from None

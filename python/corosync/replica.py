@@ -166,7 +166,7 @@ class Replica(Generic[Result]):
         return self._machine.leading_term()
 
     def resign(self) -> None:
-        """Stop leading at once, and let another replica lead if one can."""
+        """Stop leading at once.  Another replica can lead when `changed` has reported that."""
         self._machine.resign()
 
     def restart(self) -> None:
@@ -181,6 +181,8 @@ class Replica(Generic[Result]):
 
         The wait lasts `timeout` seconds, and a callback that hangs is then given up within a
         second.  Open commands end with `OutcomeUnknownError`.
+
+        A leader first gets a call of `changed`, for which the handover waits at most one lease.
         """
         machine = self._machine
         machine.closed, self._close_time = True, timeout
@@ -211,11 +213,31 @@ class Replica(Generic[Result]):
             raise BadOperationError(self._machine.what, 20, "a callback or a block of reading() "
                                     "cannot wait for a command or a state; use begin()")
 
+    def _step_down_wait(self) -> None:
+        """The wait is limited, because the caller of close() may hold a lock that changed() needs.
+
+        A callback that closes occupies the dispatcher, so another thread then calls changed().
+        """
+        machine = self._machine
+
+        def step_down() -> None:
+            self._leaver = threading.get_ident()
+            self._signals.call(machine.step_down)
+
+        if threading.get_ident() == self._dispatcher:
+            if not machine.notice_is_owed:
+                return
+            with contextlib.suppress(RuntimeError):     # None starts while the interpreter ends.
+                thread_start(step_down)
+        longest = max(self._close_time, CALLBACK_TIME) / 2
+        machine.stepped_down.wait(min(machine.program.lease, longest))
+
     def _leave_begin(self) -> None:
         """Leave in another thread, because a callback may hang, or a signal may cut it short."""
         def leave() -> None:
-            self._leaver = threading.get_ident()
             try:
+                self._step_down_wait()
+                self._leaver = threading.get_ident()
                 self._machine.leave(self._close_time)
                 self._machine.requests_abandon()
             finally:
@@ -257,9 +279,12 @@ class Replica(Generic[Result]):
         poll = select.poll()
         poll.register(self._machine.descriptor, select.POLLIN)
         poll.register(self._stop[0], select.POLLIN)
-        while self._signals.call(self._machine.dispatch):
-            if self._machine.awaits_skip:
-                time.sleep(WATCH_PAUSE)
-            else:
-                poll.poll()
-        self._dispatcher = None
+        try:
+            while self._signals.call(self._machine.dispatch):
+                if self._machine.awaits_skip:
+                    time.sleep(WATCH_PAUSE)
+                else:
+                    poll.poll()
+        finally:
+            self._signals.call(self._machine.step_down)
+            self._dispatcher = None

@@ -28,6 +28,17 @@ class AioTest(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(len(events[2].data), 2 << 20)
             self.assertEqual(list(events[3].left), [group.me])
 
+    async def test_concurrent_calls_keep_their_order(self) -> None:
+        """A large message is sent by a thread, and the others fill the room of the daemon."""
+        sizes = [4] * 200 + [2 << 20] + [30000] * 200
+        async with time_limit(PATIENCE), aio.Group("python.aio.order") as group:
+            await group.receive()
+            await asyncio.gather(*(group.send((b"%04d" % i).ljust(size))
+                                   for i, size in enumerate(sizes)), group.leave())
+            events = await asyncio.gather(*(group.receive() for _ in sizes))
+        self.assertEqual([int(event.data[:4]) for event in events if isinstance(event, Message)],
+                         list(range(len(sizes))))
+
     async def test_more_than_fits(self) -> None:
         """A task sends faster than the other one reads."""
         count = 10000

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import time
 import unittest
 
 import corosync
@@ -68,6 +69,26 @@ class DatabaseTest(unittest.TestCase):
         self.assertEqual(seen, [Change(ChangeKind.ADDED, "python.seen.a", None, "1"),
                                 Change(ChangeKind.MODIFIED, "python.seen.a", "1", "2"),
                                 Change(ChangeKind.DELETED, "python.seen.a", "2", None)])
+
+    def test_iteration_skips_keys_that_vanish(self) -> None:
+        self.database.update({"aaa.1": "first", "aaa.2": "second", "aaa.3": 0})
+        items, values = iter(self.database.items()), iter(self.database.values())
+        self.assertEqual((next(items), next(values)), (("aaa.1", "first"), "first"))
+        del self.database["aaa.2"]
+        self.assertEqual((next(items), next(values)), (("aaa.3", 0), 0))
+        self.assertIn("first", self.database.values())
+
+    def test_statistics_while_a_client_leaves(self) -> None:
+        with Database(stats=True) as statistics:
+            before = set(statistics)
+            with Database():
+                keys = set(statistics.keys_of("stats.ipcs.")) - before
+                items = iter(statistics.items())
+                first = next(key for key, _ in items if key in keys)
+            end = time.monotonic() + PATIENCE
+            while first in statistics:
+                self.assertLess(time.monotonic(), end)
+            self.assertEqual(keys & set(dict(items)), set())
 
     def test_statistics(self) -> None:
         with Database(stats=True) as statistics:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import multiprocessing
 import os
 import signal
 import subprocess
@@ -15,10 +16,12 @@ import time
 import unittest
 from collections.abc import Callable
 from typing import Any
+from unittest import mock
 
 import corosync
 from corosync import NotAppliedError, OutcomeUnknownError, Replica, ReplicaState
 from corosync import ReplicaClosed, ReplicaStoppedError, aio
+from corosync._machine import Machine
 
 from .compat import enter, time_limit
 from .test_group import PATIENCE
@@ -366,9 +369,17 @@ class ReplicaTest(unittest.TestCase):
         async def callback(*_: object) -> None:
             pass
 
-        for name in "apply", "snapshot", "restore":
-            with self.assertRaisesRegex(TypeError, "async"):
-                Replica(self.id(), **{**Text().arguments(), name: callback})
+        class Callback:
+            __call__ = callback
+
+        for name in "apply", "snapshot", "restore", "changed", "digest":
+            for wrong in callback, Callback():
+                with self.assertRaisesRegex(TypeError, f"{name}.* async"):
+                    Replica(self.id(), **{**Text().arguments(), name: wrong})
+        with self.assertLogs("corosync") as logs:
+            self.start(changed=lambda status: callback(status))
+            self.until(lambda: logs.output)
+        self.assertIn("changed() must not be defined with async", logs.output[0])
 
     def test_start_from_a_saved_snapshot(self) -> None:
         saved = Text()
@@ -426,6 +437,45 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
         async with time_limit(PATIENCE), replica:
             await replica.submit(b"whole")
         self.assertEqual(seen, [b"whole"])
+
+    async def test_a_child_of_a_callback_takes_the_first_signal(self) -> None:
+        def work() -> None:
+            signal.raise_signal(signal.SIGTERM)
+
+        self.addCleanup(signal.signal, signal.SIGTERM,
+                        signal.signal(signal.SIGTERM, lambda *_: sys.exit(7)))
+        state, child = Text(), multiprocessing.get_context("fork").Process(target=work)
+        state.before_apply = lambda _: child.start()
+        async with time_limit(PATIENCE), aio.Replica(self.id(), **state.arguments()) as replica:
+            await replica.submit(b"a")
+        child.join(PATIENCE)
+        self.assertEqual(child.exitcode, 7)
+
+    async def test_the_loop_turns_while_the_directory_is_opened(self) -> None:
+        """The call is cancelled meanwhile, and must not leave a replica behind."""
+        entered, released, left = (threading.Event() for _ in range(3))
+
+        class Slow(Machine):
+            def __init__(self, *arguments: Any) -> None:
+                entered.set()
+                released.wait(PATIENCE)
+                super().__init__(*arguments)
+
+            def leave(self, timeout: float) -> None:
+                super().leave(timeout)
+                left.set()
+
+        replica: aio.Replica[int] = aio.Replica(
+            self.id(), **Text().arguments(), directory=enter(self, tempfile.TemporaryDirectory()))
+        with mock.patch.object(aio, "Machine", Slow):
+            opening = asyncio.create_task(replica.open())
+            await asyncio.to_thread(entered.wait, PATIENCE)
+        self.assertTrue(opening.cancel())
+        released.set()
+        self.assertTrue(await asyncio.to_thread(left.wait, PATIENCE))
+        await asyncio.gather(replica.open(), replica.open())
+        self.assertEqual(await replica.submit(b"a", PATIENCE), 1)
+        await replica.close()
 
     async def test_the_loop_turns_between_slow_commands(self) -> None:
         """They follow quick ones, which the library takes in batches."""

@@ -5,6 +5,7 @@
 # The Python package with a daemon of one node: its tests, the programs of the documents, and an
 # installation with pip.  Run it in the build tree.  PYTHON names another interpreter.
 . "$(dirname "$0")/../support/daemon.sh"
+. "$top/test/support/gevent.sh"
 python=${PYTHON:-python3}
 "$python" -c 'import ctypes, sys; sys.exit(sys.version_info < (3, 9))' 2> /dev/null ||
 	skip_all "No recent Python with ctypes is installed."
@@ -25,6 +26,11 @@ DAEMON_PID=$daemon "$python" -X dev -m unittest discover -t "$top/python" -s "$t
 	tail -n 20 "$dir/log"
 }
 tail -n 3 "$dir/out"
+if gevent_find "the classes under gevent"; then
+	"$gevent_python" -m gevent.monkey "$top/python/tests/under_gevent.py" > "$dir/out" 2>&1 ||
+		fail "gevent" "$dir/out"
+	tail -n 3 "$dir/out"
+fi
 
 # The program of docs/first-program.md runs as it stands there, and ends when the daemon does.
 sed -n '/^```python$/,/^```$/p' "$top/docs/first-program.md" | grep -v '^```' > "$dir/first.py"

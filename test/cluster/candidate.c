@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The program in C of replica_lead.test, which describes its input and its events.
+ *
+ *	usage: candidate c|plain NODE EVENTS
+ *
+ * With `plain` it lacks changed_on_close, and relies on getting no changed() during the close.
+ */
+#include <assert.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+#include <corosync/replica.h>
+
+#define LEASE_MS	5000
+#define STOP_US		300000
+
+static replica_handle_t handle;
+static const char *node;
+static int events;
+static bool is_plain, is_closing, is_stuck, works;
+
+static void
+event_write(const char *event)
+{
+	(void) dprintf(events, "%s %s\n", node, event);
+}
+
+static const char *
+line_read(void)
+{
+	static char line[32];
+
+	if (fgets(line, sizeof line, stdin) == NULL)
+		exit(1);
+	line[strcspn(line, "\n")] = '\0';
+	return line;
+}
+
+static void
+work_set(bool leads)
+{
+	if (leads == works)
+		return;
+	works = leads;
+	if (is_stuck)
+		(void) line_read();
+	is_stuck = false;
+	if (!leads)
+		(void) usleep(STOP_US);
+	event_write(leads ? "leads" : "stops");
+}
+
+static void
+changed(void *context, const struct replica_status *status)
+{
+	(void) context;
+	assert(!(is_plain && is_closing));
+	work_set(status->leader_until_ns != 0);
+}
+
+static int
+apply(void *context, const void *data, size_t len, void *request)
+{
+	(void) context, (void) data, (void) len;
+	return request != NULL ? -1 : 0;
+}
+
+static int
+snapshot(void *context, int fd)
+{
+	(void) context, (void) fd;
+	return 0;
+}
+
+static int
+restore(void *context, const void *data, size_t len)
+{
+	(void) context, (void) data, (void) len;
+	return 0;
+}
+
+static void
+line_obey(const char *line)
+{
+	is_stuck = strcmp(line, "stuck") == 0;
+	is_closing = strcmp(line, "close") == 0;
+	if (is_stuck || strcmp(line, "resign") == 0) {
+		(void) replica_resign(handle);
+		event_write("resigned");
+	} else if (strcmp(line, "fail") == 0) {
+		(void) replica_submit(handle, "", 0, -1, &handle);
+	} else if (strcmp(line, "hang") == 0) {
+		(void) line_read();
+	}
+}
+
+int
+main(int argc, char **argv)
+{
+	const replica_callbacks_t callbacks = { apply, snapshot, restore, NULL, changed };
+	struct replica_options options = { .lease_ms = LEASE_MS, .version = 1 };
+	struct pollfd fds[] = { { 0, POLLIN, 0 }, { -1, POLLIN, 0 }, { -1, POLLIN, 0 } };
+	sigset_t stop;
+
+	if (argc != 4)
+		return 2;
+	is_plain = strcmp(argv[1], "plain") == 0;
+	options.changed_on_close = !is_plain;
+	node = argv[2];
+	events = open(argv[3], O_WRONLY | O_APPEND | O_CREAT, 0644);
+	(void) setvbuf(stdin, NULL, _IONBF, 0);
+	(void) sigemptyset(&stop);
+	(void) sigaddset(&stop, SIGTERM);
+	(void) sigprocmask(SIG_BLOCK, &stop, NULL);
+	fds[1].fd = signalfd(-1, &stop, 0);
+	if (replica_initialize(&handle, argv[1], &callbacks, &options, NULL) != CS_OK
+	    || replica_fd_get(handle, &fds[2].fd) != CS_OK)
+		return 1;
+	while (!is_closing && poll(fds, 3, -1) > 0 && fds[1].revents == 0)
+		if (fds[0].revents != 0)
+			line_obey(line_read());
+		else if (replica_dispatch(handle, CS_DISPATCH_ONE) != CS_OK)
+			return 1;
+	is_closing = true;
+	if (is_plain)
+		work_set(false);
+	if (replica_close(handle, REPLICA_CLOSE_MS, NULL) != CS_OK)
+		return 1;
+	event_write("closed");
+	return 0;
+}
