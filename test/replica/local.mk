@@ -34,3 +34,7 @@ check_PROGRAMS += test/replica/test_store
 test_replica_test_store_SOURCES = test/replica/test_store.c
 test_replica_test_store_LDADD = libreplicasim.la libreplicaparts.la
 TESTS += test/replica/test_store
+check_PROGRAMS += test/replica/test_lead
+test_replica_test_lead_SOURCES = test/replica/test_lead.c test/replica/stage.c
+test_replica_test_lead_LDADD = libreplicaparts.la
+TESTS += test/replica/test_lead
