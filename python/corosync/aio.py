@@ -301,9 +301,10 @@ class Replica(Generic[Result]):
         async with self._openers:
             if self._machine is None:
                 # A directory must be read, and the previous process may still have its lock.
-                self._machine = (start() if self._program.directory is None
-                                 else await _in_thread(start, lambda machine: machine.leave(0)))
-                self._watch(self._machine)
+                machine = (start() if self._program.directory is None
+                           else await _in_thread(start, lambda unused: unused.leave(0)))
+                self._machine = machine
+                self._watch(machine)
         return self
 
     async def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:

@@ -130,7 +130,7 @@ class _Values(ValuesView[Value]):
         return (value for _, value in self._mapping.items())
 
     def __contains__(self, value: object) -> bool:
-        return value in iter(self)
+        return any(value == one for one in self)
 
 
 class Database(Connection, MutableMapping[str, Value]):
