@@ -300,9 +300,10 @@ class Replica(Generic[Result]):
         start = functools.partial(Machine, self._name, self._program)
         async with self._openers:
             if self._machine is None:
-                # A directory must be read, and the previous process may still have its lock.
-                machine = (start() if self._program.directory is None
-                           else await _in_thread(start, lambda unused: unused.leave(0)))
+                if self._program.directory is None:
+                    machine = start()
+                else:       # It must be read, and the previous process may still have its lock.
+                    machine = await _in_thread(start, lambda unused: unused.leave(0))
                 self._machine = machine
                 self._watch(machine)
         return self
