@@ -209,6 +209,41 @@ channel_ask(const struct member *member, struct operator_head *head, struct iove
 	return (cs_error_t) head->error;
 }
 
+static bool
+member_is_listed(const struct member *member, const struct cpg_address *list, int count)
+{
+	for (int i = 0; i < count; i++)
+		if (list[i].nodeid == member->nodeid && list[i].pid == member->pid)
+			return true;
+	return false;
+}
+
+static bool
+has_answered(const struct group *group, const struct cpg_address *entry)
+{
+	MEMBERS_FOREACH(member, group)
+		if (member_is_listed(member, entry, 1))
+			return true;
+	return false;
+}
+
+/* Processes in containers can have equal pids, and each group then gives them other substitutes.
+ * So a replica that is not in the list gets an entry of its node that has no answer.  One that is
+ * not READY may have left the group, and must not hide a frozen process. */
+static void
+substitute_match(const struct group *group, const struct member *member, struct cpg_address *list,
+    int count)
+{
+	for (int i = 0; i < count && !member_is_listed(member, list, count); i++) {
+		const bool fits = list[i].nodeid == member->nodeid
+		    && !has_answered(group, &list[i]);
+		const bool may_be_frozen = member_is_here(list[i].nodeid, list[i].pid);
+
+		if (fits && (member_is_ready(member) || !may_be_frozen))
+			list[i].pid = member->pid;
+	}
+}
+
 static cs_error_t
 silent_members_add(struct group *group)
 {
@@ -220,7 +255,10 @@ silent_members_add(struct group *group)
 	patience_begin(PROGRAM);
 	PATIENCE_RETRY(error, cpg_membership_get(channel.cpg, &name, list, &count));
 	patience_end();
-	for (int i = 0; error == CS_OK && i < MIN(count, CPG_MEMBERS_MAX); i++) {
+	count = error == CS_OK ? MIN(count, CPG_MEMBERS_MAX) : 0;
+	MEMBERS_FOREACH(member, group)
+		substitute_match(group, member, list, count);
+	for (int i = 0; i < count; i++) {
 		struct member *member = group_add(group, list[i].nodeid, list[i].pid);
 
 		if (member != NULL)
