@@ -12,3 +12,11 @@ init/corosync.service: $(srcdir)/init/corosync.service.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) init && sed -e 's,@sbindir\@,$(sbindir),g' \
 		-e "$$(test '$(localstatedir)' = /var || echo '/^StateDirectory/d')" \
 		-e 's,@sysconfdir\@,$(sysconfdir),g' $(srcdir)/init/corosync.service.in > $@
+
+EXTRA_DIST += init/tmpfiles.conf.in
+CLEANFILES += init/corosync.conf
+tmpfilesdir = $(prefix)/lib/tmpfiles.d
+tmpfiles_DATA = init/corosync.conf
+init/corosync.conf: $(srcdir)/init/tmpfiles.conf.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) init && \
+		sed 's,@runstatedir\@,$(runstatedir),' $(srcdir)/init/tmpfiles.conf.in > $@

@@ -115,6 +115,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %config(noreplace) %{_sysconfdir}/logrotate.d/corosync
 %{_unitdir}/corosync.service
 %{_unitdir}/corosync.service.d
+%{_prefix}/lib/tmpfiles.d/corosync.conf
 %{_sbindir}/corosync
 %{_sbindir}/corosync-*
 %{_bindir}/corosync-blackbox

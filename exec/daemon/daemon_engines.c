@@ -164,6 +164,8 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 {
 	int r = d->clients != NULL ? 0 : ipc_shared_new(thread_start, &d->clients);
 
+	if (r == 0 && d->instance.socket_dir[0] != '\0')
+		ipc_socket_dir_set(d->clients, d->instance.socket_dir);
 	*ret_config = (struct engines_config) {
 		.loop = d->loop, .config = &d->config,
 		.store = d->store, .clients = d->clients,

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <corosync/ipc/socket_file.h>
 #include <corosync/util/clock.h>
 #include "exec/daemon/instance.h"
 
@@ -47,10 +48,11 @@ default_dirs(struct instance *instance)
 	int r;
 
 	if (geteuid() == 0) {
-		r = path_with_name(instance->run_dir, CS_RUNSTATEDIR "/corosync", instance->name,
-		    "");
-		return r < 0 ? r : path_with_name(instance->state_dir,
-		    CS_LOCALSTATEDIR "/lib/corosync", instance->name, "");
+		if (!ipc_run_path(instance->run_dir, sizeof instance->run_dir, CS_RUNSTATEDIR,
+		    instance->name, ""))
+			return -ENAMETOOLONG;
+		return path_with_name(instance->state_dir, CS_LOCALSTATEDIR "/lib/corosync",
+		    instance->name, "");
 	}
 	if (xdg != NULL && xdg[0] == '/')
 		r = snprintf(base, sizeof base, "%s/corosync", xdg);
@@ -225,6 +227,39 @@ instance_pid_lock(struct instance *instance, pid_t *ret_holder)
 		(void) unlink(path);
 	}
 	return file_lock(path, &instance->pid_fd, ret_holder);
+}
+
+/* The directory is never removed or replaced, because containers have mounted it. */
+int
+instance_socket_dir_make(struct instance *instance)
+{
+	char path[INSTANCE_PATH_MAX];
+	int r = path_with_name(path, instance->run_dir, "", IPC_SOCKET_DIR);
+
+	if (r < 0)
+		return r;
+	if (instance->lock_fd < 0)
+		return -ENOLCK;
+	if (mkdir(path, 0755) == 0)
+		(void) chmod(path, 0755);	/* regardless of the umask */
+	r = instance_dir_make(path, 0755);
+	return r < 0 ? r : path_with_name(instance->socket_dir, path, "", "");
+}
+
+/* Without a default run directory, there are no socket files that a client could find. */
+void
+instance_namespace_mark(const struct instance *instance)
+{
+	char path[INSTANCE_PATH_MAX];
+	const bool is_default = ipc_run_path(path, sizeof path, CS_RUNSTATEDIR, instance->name, "")
+	    && strcmp(path, instance->run_dir) == 0;
+	const int fd = is_default ? -1 : socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return;
+	if (ipc_marker_path(path, sizeof path, CS_RUNSTATEDIR, instance->name, fd))
+		(void) mknod(path, S_IFREG | 0644, 0);
+	(void) close(fd);
 }
 
 bool

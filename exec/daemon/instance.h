@@ -19,6 +19,7 @@ struct instance {
 	char run_dir[INSTANCE_PATH_MAX];
 	char state_dir[INSTANCE_PATH_MAX];
 	char pid_file[INSTANCE_PATH_MAX];	/* a second lock file; "": there is none */
+	char socket_dir[INSTANCE_PATH_MAX];	/* "": there is none */
 	int lock_fd, pid_fd;			/* -1: not locked */
 };
 
@@ -44,6 +45,11 @@ int instance_dir_make(const char *path, mode_t mode);
 int instance_lock(struct instance *instance, pid_t *ret_holder);
 /* The same for the pid file, after instance_lock(). */
 int instance_pid_lock(struct instance *instance, pid_t *ret_holder);
+/* Create the directory for socket files, and set `socket_dir`.  0 or -errno, which is -ENOLCK
+ * without instance_lock(). */
+int instance_socket_dir_make(struct instance *instance);
+/* Keep the clients in this network namespace from the socket files of another daemon. */
+void instance_namespace_mark(const struct instance *instance);
 /* Does a daemon hold the lock? */
 bool instance_is_running(const struct instance *instance);
 void instance_unlock(struct instance *instance);

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/ipc/socket_file.h>
 #include <corosync/util/units.h>
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
@@ -163,6 +164,12 @@ paths_absolute(struct daemon *d)
 	return r == 0 ? daemon_key_variable_absolute(d) : r;
 }
 
+static const char *
+directory_error(int r)
+{
+	return r == -EPERM ? "it belongs to or can be written by somebody else" : strerror(-r);
+}
+
 static int
 directory_begin(const char *what, const char *path, mode_t mode)
 {
@@ -170,8 +177,7 @@ directory_begin(const char *what, const char *path, mode_t mode)
 
 	if (r < 0)
 		fprintf(stderr, "corosync: the %s directory %s cannot be used: %s\n", what, path,
-		    r == -EPERM ? "it belongs to or can be written by somebody else"
-		    : strerror(-r));
+		    directory_error(r));
 	return r;
 }
 
@@ -288,6 +294,18 @@ recorder_start(const struct daemon *d)
 		    "%s.", strerror(-r));
 }
 
+static void
+socket_dir_begin(struct instance *instance)
+{
+	const int r = instance_socket_dir_make(instance);
+
+	instance_namespace_mark(instance);
+	if (r < 0)
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "Clients in other network namespaces cannot "
+		    "connect, because %s" IPC_SOCKET_DIR " cannot be used: %s.", instance->run_dir,
+		    directory_error(r));
+}
+
 /* For --ended.  A daemon that has exited by itself has stored its record, or has made none. */
 static enum process_exit
 record_bury(struct daemon *d, const char *result)
@@ -341,6 +359,7 @@ life(struct daemon *d)
 	if (d->pid_file_error < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The pid file %s cannot be written: %s.",
 		    d->instance.pid_file, strerror(-d->pid_file_error));
+	socket_dir_begin(&d->instance);
 	notify_starting(d->ready_fd >= 0);
 	reports_log(&d->reports);
 	config_reports_done(&d->reports);

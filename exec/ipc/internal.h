@@ -156,8 +156,16 @@ struct ipc_shared {
 	int spare_fd;			/* closed to make room for a refused client; or -1 */
 	uint8_t *record;		/* a copy of the record that is being handled */
 	size_t fds_max;			/* of this process */
+	const char *socket_dir;		/* NULL: there are no socket files */
 	bool batching;
 	struct ipc_conn *batch;		/* those with unpublished events, all of one server */
+};
+
+struct ipc_listener {
+	struct ipc_server *server;
+	int fd;				/* -1: none */
+	bool deaf;			/* not listening until spare_fd is open; deaf_timer runs */
+	qb_loop_timer_handle deaf_timer;
 };
 
 struct ipc_server {
@@ -172,11 +180,9 @@ struct ipc_server {
 	struct limiter full_limiter, signpost_limiter;
 	int crowd_fd;			/* epoll, for the sockets of further clients */
 	size_t loop_count;		/* sockets of clients that the main loop has */
-	int listen_fd;
+	struct ipc_listener abstract, file;
 	int signpost_fd;		/* -1: none */
 	bool starved_told;		/* the log says that descriptors have run out */
-	bool deaf;			/* not listening until spare_fd is open; deaf_timer runs */
-	qb_loop_timer_handle deaf_timer;
 	int work_fd;			/* readable whenever a connection is ready */
 	bool work_due;			/* it is readable */
 	bool unclosed_told;		/* the log says that many descriptors wait there */

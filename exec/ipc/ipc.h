@@ -64,6 +64,9 @@ struct ipc_shared;
 
 /* 0 or -errno. */
 int ipc_shared_new(ipc_thread_start_fn thread_start, struct ipc_shared **ret_shared);
+/* Later servers also listen on a file in this directory, which no other daemon may use.  The name
+ * is not copied. */
+void ipc_socket_dir_set(struct ipc_shared *shared, const char *directory);
 /* After all servers that use it.  Accepts NULL; returns NULL. */
 struct ipc_shared *ipc_shared_free(struct ipc_shared *shared);
 /* Clients see the events of a batch together at its end, and are woken once.  A reply, or an event

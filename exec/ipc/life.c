@@ -128,7 +128,8 @@ ipc_server_init(struct ipc_server *server, qb_loop_t *loop, const struct ipc_con
 
 	*server = (struct ipc_server) { .loop = loop, .config = *config, .handlers = *handlers,
 	    .host = host, .clock = config->clock != NULL ? config->clock : &of_loop,
-	    .listen_fd = -1, .work_fd = -1, .tick_fd = -1, .signpost_fd = -1, .crowd_fd = -1 };
+	    .abstract = { .server = server, .fd = -1 }, .file = { .server = server, .fd = -1 },
+	    .work_fd = -1, .tick_fd = -1, .signpost_fd = -1, .crowd_fd = -1 };
 	(void) snprintf(server->name, sizeof server->name, "%s", config->name);
 	server->config.name = server->name;
 	TAILQ_INIT(&server->conns);

@@ -10,10 +10,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include <corosync/ipc/memory.h>
+#include <corosync/ipc/socket_file.h>
 #include "exec/ipc/internal.h"
 #include "exec/ipc/rights.h"
 
@@ -249,18 +251,19 @@ static int32_t listen_ready(int32_t listen_fd, int32_t revents, void *data);
 static void
 listen_again(void *data)
 {
-	struct ipc_server *server = data;
+	struct ipc_listener *listener = data;
+	struct ipc_server *server = listener->server;
 
 	if (server->shared->spare_fd < 0)
 		server->shared->spare_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (server->shared->spare_fd >= 0 && qb_loop_poll_add(server->loop, QB_LOOP_MED,
-	    server->listen_fd, POLLIN, server, listen_ready) == 0) {
-		server->deaf = false;
+	    listener->fd, POLLIN, listener, listen_ready) == 0) {
+		listener->deaf = false;
 		return;
 	}
-	server->deaf = qb_loop_timer_add(server->loop, QB_LOOP_LOW, LISTEN_AGAIN_NS, server,
-	    listen_again, &server->deaf_timer) == 0;
-	if (!server->deaf)
+	listener->deaf = qb_loop_timer_add(server->loop, QB_LOOP_LOW, LISTEN_AGAIN_NS, listener,
+	    listen_again, &listener->deaf_timer) == 0;
+	if (!listener->deaf)
 		ipc_log(server, LOG_CRIT, "%s: no client can connect any more: out of memory",
 		    server->name);
 }
@@ -269,13 +272,14 @@ listen_again(void *data)
  * and told why it is refused.  Its socket is closed a little later by a thread.  Until the spare
  * descriptor is open again the server does not listen; otherwise the main loop would spin. */
 static void
-accept_starved(struct ipc_server *server)
+accept_starved(struct ipc_listener *listener)
 {
+	struct ipc_server *server = listener->server;
 	int fd;
 
 	if (server->shared->spare_fd >= 0)
 		(void) close(server->shared->spare_fd);
-	fd = accept4(server->listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	if (fd >= 0) {
 		(void) welcome_send(fd, -EMFILE, -1);
 		ipc_socket_close(server, fd);
@@ -288,14 +292,15 @@ accept_starved(struct ipc_server *server)
 	server->shared->spare_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (server->shared->spare_fd >= 0)
 		return;
-	(void) qb_loop_poll_del(server->loop, server->listen_fd);
-	listen_again(server);
+	(void) qb_loop_poll_del(server->loop, listener->fd);
+	listen_again(listener);
 }
 
 static int32_t
 listen_ready(int32_t listen_fd, int32_t revents, void *data)
 {
-	struct ipc_server *server = data;
+	struct ipc_listener *listener = data;
+	struct ipc_server *server = listener->server;
 	struct ucred peer;
 	socklen_t len = sizeof peer;
 	int fd;
@@ -304,7 +309,7 @@ listen_ready(int32_t listen_fd, int32_t revents, void *data)
 	for (int i = 0; i < ACCEPTS_MAX; i++) {
 		fd = accept4(listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (fd < 0 && (errno == EMFILE || errno == ENFILE)) {
-			accept_starved(server);
+			accept_starved(listener);
 			return 0;
 		}
 		if (fd < 0)
@@ -320,20 +325,50 @@ listen_ready(int32_t listen_fd, int32_t revents, void *data)
 
 /* --- the server's life --- */
 
+/* 0 or -errno.  Any user may connect to a file, as to an abstract socket: authorise() decides. */
+static int
+listen_open(struct ipc_listener *listener, const struct sockaddr_un *address, socklen_t len)
+{
+	const bool is_file = address->sun_path[0] != '\0';
+
+	listener->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (listener->fd < 0 || bind(listener->fd, (const struct sockaddr *) address, len) < 0)
+		return -errno;
+	if (is_file && chmod(address->sun_path, 0666) < 0)
+		return -errno;
+	if (listen(listener->fd, LISTEN_BACKLOG) < 0)
+		return -errno;
+	return qb_loop_poll_add(listener->server->loop, QB_LOOP_MED, listener->fd, POLLIN, listener,
+	    listen_ready);
+}
+
 static int
 server_listen(struct ipc_server *server)
 {
 	struct sockaddr_un address;
 	socklen_t len = ipc_address(&address, server->name);
 
-	server->listen_fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (server->listen_fd < 0)
-		return -errno;
-	if (bind(server->listen_fd, (const struct sockaddr *) &address, len) < 0
-	    || listen(server->listen_fd, LISTEN_BACKLOG) < 0)
-		return -errno;
-	return qb_loop_poll_add(server->loop, QB_LOOP_MED, server->listen_fd, POLLIN, server,
-	    listen_ready);
+	return listen_open(&server->abstract, &address, len);
+}
+
+/* The file stays when the server ends, as it does after a crash, and then refuses connections. */
+static void
+file_listen(struct ipc_server *server, const char *directory)
+{
+	struct sockaddr_un address;
+	int r = -ENAMETOOLONG;
+
+	if (ipc_file_address(&address, directory, server->name)) {
+		(void) unlink(address.sun_path);
+		r = listen_open(&server->file, &address, sizeof address);
+	}
+	if (r == 0)
+		return;
+	ipc_log(server, LOG_WARNING, "%s: clients in other network namespaces cannot connect: "
+	    "no socket file (%s) in %s", server->name, strerror(-r), directory);
+	if (server->file.fd >= 0)
+		(void) close(server->file.fd);
+	server->file.fd = -1;
 }
 
 static int
@@ -370,6 +405,8 @@ ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 		(void) ipc_server_free(server);
 		return r;
 	}
+	if (server->shared->socket_dir != NULL)
+		file_listen(server, server->shared->socket_dir);
 	ipc_signpost_open(server);
 	*ret_server = server;
 	return 0;
@@ -387,22 +424,23 @@ server_fd_close(struct ipc_server *server, int fd)
 /* Closing the socket also closes queued connections with what they sent, which may take long.  So
  * accept them first. */
 static void
-listen_close(struct ipc_server *server)
+listen_close(struct ipc_listener *listener)
 {
+	struct ipc_server *server = listener->server;
 	int fd;
 
-	if (server->deaf)
-		(void) qb_loop_timer_del(server->loop, server->deaf_timer);
-	if (server->listen_fd < 0)
+	if (listener->deaf)
+		(void) qb_loop_timer_del(server->loop, listener->deaf_timer);
+	if (listener->fd < 0)
 		return;
-	(void) shutdown(server->listen_fd, SHUT_RDWR);
+	(void) shutdown(listener->fd, SHUT_RDWR);
 	for (int i = 0; i <= LISTEN_BACKLOG; i++) {
-		fd = accept4(server->listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+		fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (fd < 0)
 			break;
 		ipc_socket_close(server, fd);
 	}
-	server_fd_close(server, server->listen_fd);
+	server_fd_close(server, listener->fd);
 }
 
 struct ipc_server *
@@ -412,7 +450,8 @@ ipc_server_free(struct ipc_server *server)
 		return NULL;
 	ipc_server_end(server);
 	server_fd_close(server, server->signpost_fd);
-	listen_close(server);
+	listen_close(&server->file);
+	listen_close(&server->abstract);
 	server_fd_close(server, server->crowd_fd);
 	server_fd_close(server, server->tick_fd);
 	server_fd_close(server, server->work_fd);

@@ -51,3 +51,9 @@ ipc_shared_free(struct ipc_shared *shared)
 	free(shared);
 	return NULL;
 }
+
+void
+ipc_socket_dir_set(struct ipc_shared *shared, const char *directory)
+{
+	shared->socket_dir = directory;
+}

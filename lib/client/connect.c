@@ -14,6 +14,7 @@
 
 #include <corosync/ipc/link.h>
 #include <corosync/ipc/memory.h>
+#include <corosync/ipc/socket_file.h>
 #include <corosync/util/clock.h>
 #include "lib/client/private.h"
 
@@ -158,20 +159,56 @@ connect_close(int *fd)
 	client_unlock();
 }
 
-int
-connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd, int *ret_fd)
+/* False: this process must not use socket files. */
+static bool
+file_find(int fd, const char *instance, const char *name, struct sockaddr_un *ret_address)
+{
+	const char *directory = secure_getenv("COROSYNC_SOCKET_DIR");
+	char path[2 * sizeof ret_address->sun_path];
+
+	if (directory != NULL)
+		return directory[0] != '\0' && ipc_file_address(ret_address, directory, name);
+	if (ipc_marker_path(path, sizeof path, CS_RUNSTATEDIR, instance, fd)
+	    && access(path, F_OK) == 0)
+		return false;
+	return ipc_run_path(path, sizeof path, CS_RUNSTATEDIR, instance, IPC_SOCKET_DIR)
+	    && ipc_file_address(ret_address, path, name);
+}
+
+/* A daemon in this network namespace takes precedence over socket files.  0 or -errno. */
+static int
+socket_connect(int fd, const char *service, const char *instance)
 {
 	char name[IPC_NAME_BYTES_MAX];
 	struct sockaddr_un address;
 	socklen_t len;
-	int fd, r;
 
-	/* secure_getenv() ignores the environment of a program that has more rights than its
-	 * user. */
-	r = ipc_name(name, sizeof name, service, secure_getenv("COROSYNC_INSTANCE"));
-	if (r < 0)
+	if (ipc_name(name, sizeof name, service, instance) < 0)
 		return -ECONNREFUSED;
 	len = ipc_address(&address, name);
+	if (connect(fd, (const struct sockaddr *) &address, len) == 0)
+		return 0;
+	if (errno != ECONNREFUSED)
+		return -errno;
+	/* The distribution's daemon has no instances. */
+	if (instance[0] == '\0' && foreign_daemon_listens(service))
+		return -EPROTONOSUPPORT;
+	if (!file_find(fd, instance, name, &address))
+		return -ECONNREFUSED;
+	if (connect(fd, (const struct sockaddr *) &address, sizeof address) == 0)
+		return 0;
+	/* An inaccessible directory must not look like a refusal by a daemon that is down. */
+	return errno == EAGAIN ? -EAGAIN : -ECONNREFUSED;
+}
+
+int
+connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd, int *ret_fd)
+{
+	/* secure_getenv() ignores the environment of a program that has more rights than its
+	 * user. */
+	const char *instance = secure_getenv("COROSYNC_INSTANCE");
+	int fd, r;
+
 	client_lock();		/* against a fork() before `*ret_fd` is set */
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	r = fd < 0 ? -errno : 0;
@@ -179,19 +216,11 @@ connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd,
 	client_unlock();
 	if (r < 0)
 		return r;
-	if (connect(fd, (const struct sockaddr *) &address, len) < 0) {
-		r = -errno;
-		/* The distribution's daemon has no instances. */
-		if (r == -ECONNREFUSED && strcmp(name, service) == 0
-		    && foreign_daemon_listens(service))
-			r = -EPROTONOSUPPORT;
-		goto fail;
-	}
-	r = peer_is_trusted(fd) ? hello_send(fd, hello, memory_fd) : -EACCES;
+	r = socket_connect(fd, service, instance != NULL ? instance : "");
 	if (r == 0)
-		return 0;
-fail:
-	connect_close(ret_fd);
+		r = peer_is_trusted(fd) ? hello_send(fd, hello, memory_fd) : -EACCES;
+	if (r < 0)
+		connect_close(ret_fd);
 	return r;
 }
 

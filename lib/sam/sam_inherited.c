@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <corosync/ipc/socket_file.h>
 #include "lib/sam/sam_supervisor.h"
 
 static bool
@@ -20,9 +21,11 @@ is_connection(int fd)
 	socklen_t len = sizeof peer;
 
 	memset(&peer, 0, sizeof peer);
-	return getpeername(fd, (struct sockaddr *) &peer, &len) == 0
-	    && peer.sun_family == AF_UNIX
-	    && memcmp(peer.sun_path, prefix, sizeof prefix - 1) == 0;
+	if (getpeername(fd, (struct sockaddr *) &peer, &len) < 0 || peer.sun_family != AF_UNIX)
+		return false;
+	peer.sun_path[sizeof peer.sun_path - 1] = '\0';
+	return memcmp(peer.sun_path, prefix, sizeof prefix - 1) == 0
+	    || strstr(peer.sun_path, IPC_SOCKET_DIR IPC_FILE_PREFIX) != NULL;
 }
 
 /* The descriptors stay open: the library that made them replaces them in each instance. */
