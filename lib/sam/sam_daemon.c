@@ -33,6 +33,7 @@ lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
 		daemon->lost_ns = now_ns;
 	daemon->welcome = daemon->heard = daemon->answers = false;
 	daemon->asked_ns = daemon->unsent_ns = 0;
+	daemon->ping = (struct sam_ping) { .timeout_ns = 0 };
 	daemon->next_ns = now_ns
 	    + (now_ns - daemon->since_ns < PATIENCE_NS ? RETRY_SOON_NS : RETRY_NS);
 	if (error != CS_ERR_ACCESS || daemon->needed) {
@@ -68,7 +69,7 @@ static void
 assume(struct sam_daemon *daemon, uint64_t now_ns)
 {
 	if (daemon->heard && daemon->quorate)
-		daemon->assumed = true;
+		daemon->assumed = !daemon->ping.hung;
 	else if (!is_patient(daemon, now_ns))
 		daemon->assumed = false;
 }
@@ -91,24 +92,37 @@ shown_take(struct sam_daemon *daemon, const struct client_record *record, uint64
 }
 
 static void
+quorum_take(struct sam_daemon *daemon, const struct client_record *record)
+{
+	struct sam_wire_quorum quorum;
+
+	memcpy(&quorum, record->data, sizeof quorum);
+	daemon->heard = true;
+	daemon->quorate = quorum.quorate != 0;
+	if (daemon->quorate)
+		daemon->lost_ns = 0;	/* the next report counts at once */
+	if (daemon->needed)
+		daemon->ping.timeout_ns = quorum.timeout_ms * MS_NS;
+}
+
+static void
 events_read(struct sam_daemon *daemon, uint64_t now_ns)
 {
 	struct client_record record;
 	cs_error_t error;
 
 	while ((error = client_next(daemon->client, 0, &record)) == CS_OK) {
-		struct sam_wire_quorum quorum;
+		struct sam_wire_pong pong = { .confirmed = 0 };
 
 		if (record.function == SAM_EVENT_SHOWN
 		    && record.len >= sizeof(struct sam_wire_shown))
 			shown_take(daemon, &record, now_ns);
-		if (record.function == SAM_EVENT_QUORUM && record.len >= sizeof quorum) {
-			memcpy(&quorum, record.data, sizeof quorum);
-			daemon->heard = true;
-			daemon->quorate = quorum.quorate != 0;
-			if (daemon->quorate)
-				daemon->lost_ns = 0;	/* the next report counts at once */
-		}
+		if (record.function == SAM_EVENT_QUORUM
+		    && record.len >= sizeof(struct sam_wire_quorum))
+			quorum_take(daemon, &record);
+		if (record.function == SAM_EVENT_PONG && record.len >= sizeof pong)
+			memcpy(&pong, record.data, sizeof pong);
+		sam_ping_answered(&daemon->ping, pong.confirmed != 0);	/* Each event counts. */
 		client_done(daemon->client);
 	}
 	if (error != CS_ERR_TRY_AGAIN)
@@ -147,6 +161,9 @@ sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns)
 
 	if (daemon->welcome)
 		events_read(daemon, now_ns);
+	/* A ping that finds the ring full counts as unanswered. */
+	if (sam_ping_step(&daemon->ping, now_ns))
+		(void) client_send(daemon->client, SAM_RECORD_PING, NULL, 0);
 	assume(daemon, now_ns);
 	if (daemon->ended && !sam_daemon_is_awaited(daemon, now_ns)) {
 		(void) client_close(daemon->client);
@@ -190,6 +207,8 @@ sam_daemon_deadline(const struct sam_daemon *daemon)
 		deadline_ns = daemon->asked_ns + SAM_SHOW_NS;
 	if (daemon->unsent_ns != 0 && daemon->unsent_ns + RETRY_NS < deadline_ns)
 		deadline_ns = daemon->unsent_ns + RETRY_NS;
+	if (sam_ping_deadline(&daemon->ping) < deadline_ns)
+		deadline_ns = sam_ping_deadline(&daemon->ping);
 	return deadline_ns;
 }
 

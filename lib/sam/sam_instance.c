@@ -78,7 +78,7 @@ sam_signal_is_ignored(pid_t pid, int number)
 
 /* The process discards its signals until it has set SIGNALS_ON.  Until then it takes those of the
  * supervisor from the page, so it gets each signal once. */
-void
+bool
 sam_signal_pass(const struct sam *sam, pid_t pid, int number, bool has_it)
 {
 	const uint32_t before = __atomic_fetch_or(&sam->page->signals, UINT32_C(1) << number,
@@ -86,6 +86,15 @@ sam_signal_pass(const struct sam *sam, pid_t pid, int number, bool has_it)
 
 	if ((before & SIGNALS_ON) != 0 && !has_it)
 		(void) kill(pid, number);
+	return (before & SIGNALS_ON) != 0;
+}
+
+void
+sam_signal_missed(const struct sam *sam, int number)
+{
+	if (number < SAM_SIGNAL_COUNT)
+		(void) __atomic_fetch_or(&sam->page->missed, UINT32_C(1) << number,
+		    __ATOMIC_SEQ_CST);
 }
 
 /* Discard the pending signals, which were sent to the process group while this process was not yet
@@ -98,10 +107,10 @@ signals_take(const struct sam *sam)
 	sigset_t all;
 
 	(void) sigfillset(&all);
-	while (sigtimedwait(&all, NULL, &now) > 0)
-		;
+	for (int number; (number = sigtimedwait(&all, NULL, &now)) > 0;)
+		sam_signal_missed(sam, number);
 	passed = __atomic_exchange_n(&sam->page->signals, SIGNALS_ON, __ATOMIC_SEQ_CST);
-	for (int number = 1; number < 32; number++)
+	for (int number = 1; number < SAM_SIGNAL_COUNT; number++)
 		if ((passed >> number & 1) != 0)
 			(void) kill(sam->pid, number);
 }
@@ -168,4 +177,17 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
 	else
 		*ret_instance = instance;
 	return r;
+}
+
+void
+sam_sentinel_begin(struct sam_sentinel *sentinel, const struct sam *sam)
+{
+	const pid_t supervisor = getpid();
+	const pid_t pid = getenv("INVOCATION_ID") != NULL ? fork() : -1;
+
+	if (pid == 0) {
+		sam_sentinel_run(sam->page, supervisor);
+		_exit(0);
+	}
+	sentinel->pid = pid > 0 ? pid : 0;
 }

@@ -13,6 +13,8 @@
  *		sam_instance.c		a new process
  *		sam_watch.c		when a process hangs
  *		sam_daemon.c		the connection to the daemon
+ *		sam_ping.c		when the daemon hangs
+ *		sam_sentinel.c		signals that systemd sends to all processes
  *		sam_inherited.c		connections of the program
  *	In both: sam_messages.c, sam_data.c
  *
@@ -40,6 +42,7 @@
 #define SAM_DATA_BYTES_MAX	((size_t) 1 << 30)
 /* A daemon that has not updated the keys after this time is not waited for until it answers. */
 #define SAM_SHOW_NS		UINT64_C(500000000)
+#define SAM_SIGNAL_COUNT	32	/* Real-time signals are not passed on. */
 
 enum sam_stage {
 	SAM_NEW, SAM_INITIALIZED, SAM_REGISTERED,
@@ -56,6 +59,8 @@ struct sam_page {			/* shared by the supervisor and the instances; atomic */
 	uint32_t signals;		/* bit N: signal N was passed on; 0: the instance runs */
 	uint32_t unshown;		/* a futex: the daemon is about to update the keys */
 	uint32_t check_wanted;		/* the next health check must wake the supervisor */
+	uint32_t missed;		/* bit N: signal N came before the instance ran */
+	_Alignas(8) uint64_t noted_ns[SAM_SIGNAL_COUNT];	/* when the sentinel got each one */
 };
 
 struct sam_data {			/* of the last sam_data_store() */

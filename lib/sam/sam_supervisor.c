@@ -43,7 +43,7 @@ failure_of_status(struct supervisor *s)
 
 /* --- the end of an instance --- */
 
-/* End a spare and wait for it. */
+/* End a spare or the sentinel, and wait for it. */
 static void
 spare_end(pid_t pid)
 {
@@ -62,6 +62,7 @@ leave(struct supervisor *s, bool failed)
 	 * may start the program again at once. */
 	spare_end(s->spare.pid);
 	spare_end(s->dropped_pid);
+	spare_end(s->sentinel.pid);
 	sam_report_wait(s);
 	_exit(WIFEXITED(s->status) ? WEXITSTATUS(s->status) : 128 + WTERMSIG(s->status));
 }
@@ -171,7 +172,7 @@ quorum_look(struct supervisor *s)
 		sam_word_wake(word);
 	if (s->now.pid != 0 && s->state == SAM_STATE_RUNNING && quorum_lacks(s)) {
 		sam_watch_doom(&s->watch, clock_now_ns());
-		warn(s, "quorum was lost");
+		warn(s, s->daemon.ping.hung ? "the daemon did not answer" : "quorum was lost");
 	}
 }
 
@@ -306,7 +307,8 @@ is_known_child(const struct supervisor *s, pid_t pid)
 	for (size_t i = 0; i < GONE_MAX; i++)
 		if (s->gone[i] == pid)
 			return true;
-	return pid == s->now.pid || pid == s->spare.pid || pid == s->dropped_pid;
+	return pid == s->now.pid || pid == s->spare.pid || pid == s->dropped_pid
+	    || pid == s->sentinel.pid;
 }
 
 /* The supervisor also is the parent of the children that the program had before sam_register(), and
@@ -339,6 +341,8 @@ children_look(struct supervisor *s)
 		(void) close(s->spare.channel.fd);
 		s->spare.pid = 0;
 	}
+	if (s->sentinel.pid != 0 && waitpid(s->sentinel.pid, NULL, WNOHANG) != 0)
+		s->sentinel.pid = 0;
 	others_reap(s);
 	if (s->now.pid == 0 || waitpid(s->now.pid, &status, WNOHANG) != s->now.pid)
 		return;
@@ -379,9 +383,15 @@ signals_read(struct supervisor *s)
 		(void) sigaddset(&s->received, number);
 		if (is_request_to_end(s, number, from_kernel))
 			s->ending = true;
-		if (s->now.pid != 0)
-			sam_signal_pass(s->sam, s->now.pid, number, /* has_it= */ from_kernel);
+		if (s->now.pid == 0)
+			continue;
+		if (from_kernel)
+			(void) sam_signal_pass(s->sam, s->now.pid, number, /* has_it= */ true);
+		else
+			sam_sentinel_pass(&s->sentinel, s->sam, s->now.pid, number,
+			    (pid_t) info.ssi_pid);
 	}
+	sam_sentinel_step(&s->sentinel, s->sam, s->now.pid);
 	page_read(s);		/* only now, so no question waits whose SIGCONT was read */
 	children_look(s);
 	if (s->now.pid == 0 && s->ending)
@@ -415,6 +425,7 @@ instance_next(struct supervisor *s)
 	int r = 1;
 
 	__atomic_store_n(&s->sam->page->signals, 0, __ATOMIC_SEQ_CST);
+	__atomic_store_n(&s->sam->page->missed, 0, __ATOMIC_SEQ_CST);
 	__atomic_store_n(&s->sam->page->ask, 0, __ATOMIC_SEQ_CST);
 	sam_report_announce(s);
 	if (s->spare.pid != 0 && sam_instance_go(&s->spare, number) == 0) {
@@ -426,6 +437,7 @@ instance_next(struct supervisor *s)
 		if (r <= 0)
 			return r;
 	}
+	sam_sentinel_reset(&s->sentinel, s->sam);
 	s->restarts += s->begun_ns != 0;
 	s->number = number;
 	s->begun_ns = clock_now_ns();
@@ -463,6 +475,8 @@ sleep_until_event(struct supervisor *s)
 		deadline_ns = s->spare_ns;
 	if (s->now.pid != 0 && sam_watch_deadline(&s->watch) < deadline_ns)
 		deadline_ns = sam_watch_deadline(&s->watch);
+	if (sam_sentinel_deadline(&s->sentinel) < deadline_ns)
+		deadline_ns = sam_sentinel_deadline(&s->sentinel);
 	now_ns = clock_now_ns();
 	report_ns = sam_report_plan(s, now_ns);
 	if (report_ns < deadline_ns)
@@ -511,8 +525,10 @@ sam_supervise(struct sam *sam, unsigned int *ret_instance)
 	r = sam_signals_begin(&s->signals);
 	if (r < 0)
 		return r;
+	sam_sentinel_begin(&s->sentinel, sam);
 	r = instance_next(s);
 	if (r < 0) {
+		spare_end(s->sentinel.pid);
 		sam_signals_end(&s->signals);
 		return r;
 	}

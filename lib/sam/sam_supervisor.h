@@ -38,10 +38,33 @@ int sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_
     int present_fd, struct sam_instance *ret_instance, uint32_t *ret_number);
 /* 0 or -errno: the process has ended. */
 int sam_instance_go(const struct sam_instance *instance, uint32_t number);
-/* Pass a signal on to the present instance.  `has_it`: the kernel has sent it to both. */
-void sam_signal_pass(const struct sam *sam, pid_t pid, int number, bool has_it);
+/* Pass a signal on to the present instance.  `has_it`: it may have been sent to both, so it is not
+ * sent again.  False: the instance is still beginning, and gets it once in either case. */
+bool sam_signal_pass(const struct sam *sam, pid_t pid, int number, bool has_it);
+/* Note that the instance lacks this signal even if it was sent to all processes. */
+void sam_signal_missed(const struct sam *sam, int number);
 /* Does the process ignore this signal now, as after nohup(1)?  False if this is not known. */
 bool sam_signal_is_ignored(pid_t pid, int number);
+
+/* --- signals of a service manager --- */
+
+struct sam_sentinel {
+	pid_t pid;			/* 0: there is none */
+	uint64_t due_ns[SAM_SIGNAL_COUNT];	/* until when a signal is held back; 0: it is not */
+};
+
+/* Call this after sam_signals_begin().  It does nothing outside a systemd unit. */
+void sam_sentinel_begin(struct sam_sentinel *sentinel, const struct sam *sam);
+/* In the sentinel.  Returns if the supervisor has ended. */
+void sam_sentinel_run(struct sam_page *page, pid_t supervisor);
+/* Call this when a new instance has been forked. */
+void sam_sentinel_reset(struct sam_sentinel *sentinel, const struct sam *sam);
+/* Pass a signal of `sender` on to the instance `pid`, or hold it back. */
+void sam_sentinel_pass(struct sam_sentinel *sentinel, const struct sam *sam, pid_t pid, int number,
+    pid_t sender);
+/* Pass on the signals that were held back, unless the instance has got them. */
+void sam_sentinel_step(struct sam_sentinel *sentinel, const struct sam *sam, pid_t pid);
+uint64_t sam_sentinel_deadline(const struct sam_sentinel *sentinel);
 
 /* --- when a process hangs --- */
 
@@ -71,6 +94,22 @@ uint64_t sam_restart_delay(unsigned int *quick_count, uint64_t lived_ns);
 /* If the process ends now, is the warning the reason? */
 bool sam_watch_is_obeyed(const struct sam_watch *watch, uint64_t now_ns);
 
+/* --- when the daemon hangs --- */
+
+struct sam_ping {
+	uint64_t timeout_ns;		/* 0: the daemon gets no pings */
+	uint64_t next_ns;		/* when to send one */
+	uint64_t due_ns;		/* the deadline for an answer; 0: none is awaited */
+	bool extended;			/* That deadline was moved for the ping after a pause. */
+	bool hung;			/* It has passed, and quorum was not confirmed since. */
+};
+
+/* `now_ns` was read before the daemon's events.  True: send a ping now. */
+bool sam_ping_step(struct sam_ping *ping, uint64_t now_ns);
+/* `confirmed`: the daemon says that it is quorate, and not in doubt. */
+void sam_ping_answered(struct sam_ping *ping, bool confirmed);
+uint64_t sam_ping_deadline(const struct sam_ping *ping);
+
 /* --- the daemon --- */
 
 struct sam_daemon {
@@ -89,6 +128,7 @@ struct sam_daemon {
 	bool answers;			/* it has answered a question; older daemons never do */
 	uint64_t unsent_ns;		/* when the last record did not fit; 0: it did */
 	bool ended;			/* nothing is supervised any more */
+	struct sam_ping ping;
 };
 
 /* Connect, read events, connect again.  Never waits.  True: the daemon needs to be told of the
@@ -115,6 +155,7 @@ void sam_daemon_end(struct sam_daemon *daemon, bool failed, uint64_t now_ns);
 struct supervisor {
 	struct sam *sam;		/* each instance begins with a copy */
 	struct sam_signals signals;
+	struct sam_sentinel sentinel;
 	struct sam_instance now;	/* pid 0: it has ended */
 	struct sam_instance spare;	/* made in advance; pid 0: there is none */
 	pid_t dropped_pid;		/* an outdated spare that is ending; 0: there is none */

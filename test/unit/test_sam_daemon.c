@@ -17,6 +17,10 @@
 static cs_error_t answer;	/* of the daemon */
 static unsigned int tries;
 static bool quorum_unread;	/* the daemon has reported quorum */
+static struct sam_wire_quorum quorum = { .quorate = 1 };
+static struct sam_wire_pong pong = { .confirmed = 1 };
+static unsigned int pings, pongs;
+static bool hangs;
 
 /* --- functions that sam_daemon.c calls ------------------------------------------------------ */
 
@@ -25,7 +29,7 @@ client_open_begin(const char *service, bool data_rings, struct client **ret_clie
 {
 	(void) service;
 	(void) data_rings;
-	*ret_client = NULL;
+	*ret_client = answer == CS_OK ? (struct client *) &tries : NULL;
 	tries++;
 	return answer;
 }
@@ -55,12 +59,15 @@ client_fd(struct client *client, int *ret_fd)
 cs_error_t
 client_next(struct client *client, int timeout_ms, struct client_record *ret_record)
 {
-	static struct sam_wire_quorum quorum = { .quorate = 1 };
-
 	(void) client;
 	(void) timeout_ms;
 	if (answer != CS_OK)
 		return answer;
+	if (pongs < pings && !hangs) {
+		pongs++;
+		*ret_record = (struct client_record) { SAM_EVENT_PONG, &pong, sizeof pong };
+		return CS_OK;
+	}
 	if (!quorum_unread)
 		return CS_ERR_TRY_AGAIN;
 	quorum_unread = false;
@@ -80,9 +87,9 @@ cs_error_t
 client_send(struct client *client, uint32_t function, const struct iovec *iov, size_t count)
 {
 	(void) client;
-	(void) function;
 	(void) iov;
 	(void) count;
+	pings += function == SAM_RECORD_PING;
 	return CS_OK;
 }
 
@@ -148,6 +155,166 @@ START_TEST(daemon_may_be_absent_for_two_seconds)
 }
 END_TEST
 
+/* --- a daemon that hangs --- */
+
+#define TIMEOUT_MS	3000u
+#define PING_MS		200u
+
+static struct sam_daemon watched;
+static uint64_t time_ns;
+
+static void
+timeout_report(uint32_t timeout_ms)
+{
+	quorum.timeout_ms = timeout_ms;
+	quorum_unread = true;
+	(void) sam_daemon_step(&watched, time_ns);
+}
+
+static void
+connect_with(uint32_t timeout_ms, bool needed)
+{
+	watched = (struct sam_daemon) { .needed = needed };
+	time_ns = DAY;
+	answer = CS_OK;
+	pings = pongs = 0;
+	pong.confirmed = 1;
+	hangs = false;
+	timeout_report(timeout_ms);
+}
+
+/* Runs a supervisor that wakes only for events and deadlines.  Returns its time with quorum. */
+static unsigned int
+quorate_ms(unsigned int ms)
+{
+	unsigned int count = 0;
+
+	for (; ms > 0; ms--, time_ns += MS_NS) {
+		const bool has_event = answer != CS_OK || (pongs < pings && !hangs);
+
+		if (has_event || time_ns >= sam_daemon_deadline(&watched))
+			(void) sam_daemon_step(&watched, time_ns);
+		if (sam_daemon_deadline(&watched) <= time_ns)
+			ck_abort_msg("The supervisor would spin.");
+		count += sam_daemon_quorate(&watched);
+	}
+	return count;
+}
+
+static void
+hang_expect(unsigned int timeout_ms)
+{
+	unsigned int ms;
+
+	hangs = true;
+	ms = quorate_ms(timeout_ms + 1000);
+	ck_assert_uint_ge(ms + 1, timeout_ms);
+	ck_assert_uint_le(ms, timeout_ms + PING_MS);
+}
+
+START_TEST(hang_ends_quorum_after_the_timeout)
+{
+	const unsigned int before_ms = 1 + (unsigned int) _i * PING_MS / 4;
+
+	connect_with(TIMEOUT_MS, true);
+	ck_assert_uint_eq(quorate_ms(before_ms), before_ms);
+	hang_expect(TIMEOUT_MS);
+}
+END_TEST
+
+START_TEST(shorter_pauses_do_not_add_up)
+{
+	connect_with(TIMEOUT_MS, true);
+	for (int i = 0; i < 3; i++) {
+		hangs = true;
+		ck_assert_uint_eq(quorate_ms(TIMEOUT_MS - 1), TIMEOUT_MS - 1);
+		hangs = false;
+		ck_assert_uint_eq(quorate_ms(1), 1);
+	}
+}
+END_TEST
+
+/* Patience begins or ends while a ping is unanswered. */
+START_TEST(new_timeout_applies)
+{
+	const unsigned int timeout_ms = _i == 0 ? 2 * TIMEOUT_MS : 200;
+
+	connect_with(TIMEOUT_MS, true);
+	hangs = true;
+	timeout_report(timeout_ms);
+	hang_expect(timeout_ms);
+}
+END_TEST
+
+START_TEST(doubt_neither_stops_nor_starts)
+{
+	connect_with(TIMEOUT_MS, true);
+	pong.confirmed = 0;
+	ck_assert_uint_eq(quorate_ms(2 * TIMEOUT_MS), 2 * TIMEOUT_MS);
+	hang_expect(TIMEOUT_MS);
+	hangs = false;
+	ck_assert_uint_eq(quorate_ms(TIMEOUT_MS), 0);
+	pong.confirmed = 1;
+	ck_assert_uint_ge(quorate_ms(1000), 1000 - PING_MS - 1);
+}
+END_TEST
+
+/* The machine is paused just after a ping, or just before its deadline. */
+START_TEST(own_pause_asks_again)
+{
+	unsigned int before;
+
+	connect_with(TIMEOUT_MS, true);
+	hangs = true;
+	(void) quorate_ms(_i % 2 == 0 ? 1 : TIMEOUT_MS - 1);
+	time_ns += _i < 2 ? TIMEOUT_MS * MS_NS : DAY;
+	before = pings;
+	ck_assert_uint_eq(quorate_ms(PING_MS - 1), PING_MS - 1);
+	ck_assert_uint_gt(pings, before);
+	hangs = false;
+	ck_assert_uint_eq(quorate_ms(TIMEOUT_MS), TIMEOUT_MS);
+}
+END_TEST
+
+START_TEST(own_pauses_hide_no_hang)
+{
+	connect_with(TIMEOUT_MS, true);
+	hangs = true;
+	for (unsigned int i = 0; i <= TIMEOUT_MS / PING_MS; i++) {
+		time_ns += SECOND;
+		(void) quorate_ms(1);
+	}
+	ck_assert(!sam_daemon_quorate(&watched));
+}
+END_TEST
+
+/* An older daemon would disconnect the supervisor for a ping. */
+START_TEST(pings_need_the_flag_and_a_new_daemon)
+{
+	connect_with(_i == 0 ? 0 : TIMEOUT_MS, /* needed= */ _i == 0);
+	hangs = true;
+	ck_assert_uint_eq(quorate_ms(2 * TIMEOUT_MS), 2 * TIMEOUT_MS);
+	ck_assert_uint_eq(pings, 0);
+}
+END_TEST
+
+/* The exit of a daemon that has hung gives no quorum back. */
+START_TEST(restart_keeps_its_two_seconds)
+{
+	const bool has_hung = _i == 1;
+
+	connect_with(200, true);
+	if (has_hung)
+		hang_expect(200);
+	answer = CS_ERR_LIBRARY;
+	ck_assert_uint_eq(quorate_ms(3000), has_hung ? 0 : 2200);
+	answer = CS_OK;
+	time_ns += SECOND;
+	timeout_report(0);
+	ck_assert_uint_eq(quorate_ms(1000), 1000);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -160,6 +327,14 @@ main(void)
 	tcase_add_test(tcase, refusals_become_rare);
 	tcase_add_test(tcase, program_that_needs_quorum_tries_on);
 	tcase_add_loop_test(tcase, daemon_may_be_absent_for_two_seconds, 0, 2);
+	tcase_add_loop_test(tcase, hang_ends_quorum_after_the_timeout, 0, 5);
+	tcase_add_test(tcase, shorter_pauses_do_not_add_up);
+	tcase_add_loop_test(tcase, new_timeout_applies, 0, 2);
+	tcase_add_test(tcase, doubt_neither_stops_nor_starts);
+	tcase_add_loop_test(tcase, own_pause_asks_again, 0, 4);
+	tcase_add_test(tcase, own_pauses_hide_no_hang);
+	tcase_add_loop_test(tcase, pings_need_the_flag_and_a_new_daemon, 0, 2);
+	tcase_add_loop_test(tcase, restart_keeps_its_two_seconds, 0, 2);
 	tcase_set_timeout(tcase, 60);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);

@@ -5,6 +5,7 @@
  * program leaves behind when it ends.  Each instance counts itself on a shared board.
  */
 #include <arpa/inet.h>
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -20,6 +21,7 @@
 #include <unistd.h>
 
 #include <corosync/sam.h>
+#include <corosync/util/proc.h>
 
 #include "test/support/libcheck.h"
 
@@ -32,6 +34,7 @@ static struct board {
 	int instances;
 	int ready;		/* instances that serve */
 	int errors;
+	int terms;		/* calls of the handler for SIGTERM */
 	pid_t pid;		/* of the last instance */
 	pid_t server;		/* of the last instance that had a child */
 	uint16_t port;
@@ -471,6 +474,90 @@ START_TEST(program_can_start_again_at_once)
 }
 END_TEST
 
+/* --- signals of systemd --- */
+
+static void
+on_term(int number)
+{
+	(void) number;
+	board->terms++;
+}
+
+static void
+program_in_unit(void)
+{
+	(void) setenv("INVOCATION_ID", "1", 1);
+	(void) signal(SIGTERM, on_term);
+	(void) begin(0);
+	for (board->ready++;;)
+		(void) pause();
+}
+
+static void
+terms_expect(int count)
+{
+	for (unsigned int i = 0; i < 2000 && board->terms < count; i++)
+		pause_ms(5);
+	pause_ms(400);
+	ck_assert_int_eq(board->terms, count);
+}
+
+static pid_t
+sentinel_find(pid_t supervisor)
+{
+	char text[256], start[64];
+
+	(void) snprintf(start, sizeof start, "(sam-sentinel) S %d ", (int) supervisor);
+	for (unsigned int i = 0; i < 200; i++, pause_ms(50)) {
+		DIR *list = opendir("/proc");
+		pid_t found = 0;
+
+		ck_assert_ptr_nonnull(list);
+		for (const struct dirent *entry; (entry = readdir(list)) != NULL;) {
+			const pid_t pid = (pid_t) strtol(entry->d_name, NULL, 10);
+
+			proc_read(pid, "stat", text, sizeof text);
+			found = strstr(text, start) != NULL ? pid : found;
+		}
+		(void) closedir(list);
+		if (found != 0)
+			return found;
+	}
+	ck_abort_msg("There is no sentinel.");
+	abort();
+}
+
+/* The test is the parent, so it counts as the service manager. */
+START_TEST(manager_signal_arrives_once)
+{
+	const pid_t pid = program_start(program_in_unit), sentinel = sentinel_find(pid);
+
+	wait_until_ready();
+	ck_assert_int_eq(kill(board->pid, SIGTERM), 0);
+	terms_expect(1);		/* Two pending signals would count as one. */
+	ck_assert_int_eq(kill(sentinel, SIGTERM), 0);
+	ck_assert_int_eq(sentinel_find(pid), sentinel);		/* It sleeps again. */
+	ck_assert_int_eq(kill(pid, SIGTERM), 0);
+	terms_expect(1);
+	ck_assert_int_eq(kill(pid, SIGUSR1), 0);
+	ck_assert_int_eq(program_wait(pid), 128 + SIGUSR1);
+	ck_assert_int_eq(kill(sentinel, 0), -1);
+}
+END_TEST
+
+START_TEST(manager_signal_to_the_supervisor_is_passed_on)
+{
+	const pid_t pid = program_start(program_in_unit), sentinel = sentinel_find(pid);
+
+	wait_until_ready();
+	ck_assert_int_eq(kill(pid, SIGTERM), 0);
+	terms_expect(1);
+	ck_assert_int_eq(kill(sentinel, SIGKILL), 0);
+	ck_assert_int_eq(kill(pid, SIGTERM), 0);
+	terms_expect(2);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -494,6 +581,8 @@ main(void)
 	tcase_add_test(tcase, streams_may_be_closed);
 	tcase_add_test(tcase, instance_inherits_no_channel);
 	tcase_add_test(tcase, program_can_start_again_at_once);
+	tcase_add_test(tcase, manager_signal_arrives_once);
+	tcase_add_test(tcase, manager_signal_to_the_supervisor_is_passed_on);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

@@ -13,11 +13,13 @@
 enum sam_wire_record {
 	SAM_RECORD_PROCESS = 1,	/* sam_wire_process: after connecting, and after each change */
 	SAM_RECORD_END = 2,	/* sam_wire_end: the supervisor ends */
+	SAM_RECORD_PING = 3,	/* empty; only to a daemon that has reported a timeout */
 };
 
 enum sam_wire_event {
 	SAM_EVENT_QUORUM = 1,	/* sam_wire_quorum: after the first record, and at each change */
 	SAM_EVENT_SHOWN = 2,	/* sam_wire_shown: the keys show a record; before the event above */
+	SAM_EVENT_PONG = 3,	/* sam_wire_pong: the answer to a ping */
 };
 
 enum sam_wire_state {
@@ -56,6 +58,11 @@ struct sam_wire_shown {
 
 struct sam_wire_quorum {
 	uint32_t quorate;
+	uint32_t timeout_ms;	/* the failure timeout in force; 0 from an older daemon */
+};
+
+struct sam_wire_pong {
+	uint32_t confirmed;	/* 1: the node is quorate, and not in doubt */
 	uint32_t zero;
 };
 
