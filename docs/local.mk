@@ -8,7 +8,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/infiniband.md docs/links.md docs/monitoring.md \
 	docs/performance.md docs/throughput.svg docs/availability.svg \
 	docs/python.md docs/timeline.png \
-	docs/replicas-in-operation.md docs/replicated-program.md docs/service-engine.md \
+	docs/deploying.md docs/replicas-in-operation.md docs/replicated-program.md docs/service-engine.md \
 	docs/quorum.md docs/fencing.md docs/leaving.md docs/troubleshooting.md docs/witness.md \
 	docs/short-failover.md docs/requirements.md docs/proxmox.md \
 	docs/developers/formats.md docs/developers/record.md \

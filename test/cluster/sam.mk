@@ -6,3 +6,6 @@ check_PROGRAMS += test/cluster/samkeys
 test_cluster_samkeys_SOURCES = test/cluster/samkeys.c
 test_cluster_samkeys_LDADD = libsam.la libcfg.la libcmap.la libconfdb.la libcpg.la libquorum.la \
 	libvotequorum.la libcorosync_common.la
+check_PROGRAMS += test/cluster/samservice
+test_cluster_samservice_SOURCES = test/cluster/samservice.c
+test_cluster_samservice_LDADD = libsam.la
