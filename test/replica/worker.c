@@ -17,8 +17,8 @@
  *	-f CALLBACK	this callback fails; with `child`, the first child of -m with a state hangs
  *	-u FAULT	at SIGUSR2: apply() will `hang`, the state will `differ`, a `bad` command is
  *			submitted, or the replica will `resign`
- *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, `hang`, `exit`
- *			or `_exit`
+ *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, `hang`,
+ *			`exit` or `_exit`
  *	-S		SAM restarts the program
  *	-q		reports no progress, and sleeps until the library has a callback
  *	-x		is no replica, but sends something else to their group
