@@ -41,6 +41,8 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_NO_BACKUP] = core->backup.data == NULL && !core->backup_is_used,
 		[REPORT_LAGGING] = core->backlog.lag.lasts,
 		[REPORT_BEHIND] = core->backlog.behind.lasts,
+		[REPORT_NODES] = core->each_node ? most(voters->size, voters->weighted_nodes) : 0,
+		[REPORT_BY_NODES] = voters_count_by_nodes(voters),
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;

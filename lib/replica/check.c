@@ -41,16 +41,17 @@ check_judge(struct core *core)
 		uint32_t equal_count = 0;
 
 		for (uint32_t k = 0; k < voters->count && hash != 0; k++)
-			equal_count += voters->voter[k].hash == hash;
+			if (voters->voter[k].hash == hash)
+				equal_count += voter_weight(voters, &voters->voter[k]);
 		if (hash == core->check.hash)
 			count = equal_count;
 		else
 			other_count = (uint32_t) most(other_count, equal_count);
 	}
-	if (2 * other_count > voters->count)
+	if (2 * other_count > voters_total(voters))
 		check_fail(core, "the majority has another digest");
-	else if (2 * count > voters->count || other_count > 0)
-		core->check.disputed = 2 * count <= voters->count;
+	else if (2 * count > voters_total(voters) || other_count > 0)
+		core->check.disputed = 2 * count <= voters_total(voters);
 }
 
 /* A program that lags finishes its check, and misses the next ones. */

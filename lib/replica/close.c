@@ -66,8 +66,7 @@ lacks_heir(const struct core *core)
 static bool
 is_surplus(const struct core *core)
 {
-	return close_is_leaving(core)
-	    || core->view.stayer_count >= core->view.electorate.set[NEW].size;
+	return close_is_leaving(core) || core->view.is_replaced;
 }
 
 static bool

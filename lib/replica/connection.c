@@ -10,7 +10,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include <corosync/ipc/cmap_wire.h>
+#include "lib/replica/mark.h"
 #include "lib/replica/shell.h"
 
 #define RECONNECT_NS	(50 * MS_NS)
@@ -18,8 +18,6 @@
 #define EVENTS_MAX	64		/* between two chances for the other threads */
 #define WAIT_NS_MAX	SEC_NS
 #define YIELD_NS	(MS_NS / 10)
-#define MARK_LOOK_NS	(2 * MS_NS)
-#define MARK_WAIT_NS	(10 * SEC_NS)	/* for the disk of the daemon */
 
 enum { FD_CPG, FD_QUORUM, FD_CMAP, FD_WAKE, FD_CHILD, FD_COUNT };
 
@@ -211,10 +209,7 @@ struct joining {
 	uint32_t nodeid, count;
 	struct nodes nodes;
 	bool nodes_changed;
-	/* The daemon remembers in this key that the replicas have had a state. */
-	char mark[CMAP_KEYNAME_MAXLEN + 1];
-	int begun;			/* its value at the start; -1: it is unknown */
-	uint64_t mark_ns;		/* the end of the wait for it; 0: it is not set yet */
+	struct node_mark mark;
 	cmap_handle_t cmap;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
@@ -248,42 +243,10 @@ nodes_report(struct replica *replica, const struct joining *joining)
 	ring_report(replica);
 }
 
-static int
-mark_read(const struct joining *joining)
-{
-	const uint64_t limit_ns = clock_now_ns() + MARK_WAIT_NS;
-	cs_error_t error;
-	uint8_t value;
-
-	while ((error = cmap_get_uint8(joining->cmap, joining->mark, &value)) == CS_ERR_TRY_AGAIN
-	    && clock_now_ns() < limit_ns)
-		clock_sleep(MARK_LOOK_NS);
-	return error == CS_OK ? value : -1;
-}
-
-/* False: the daemon still writes the mark. */
-static bool
-mark_write(struct joining *joining)
-{
-	if (joining->mark_ns == 0) {
-		joining->mark_ns = clock_now_ns() + MARK_WAIT_NS;
-		(void) cmap_set_uint8(joining->cmap, joining->mark, CMAP_BEGUN_YES);
-	}
-	return mark_read(joining) != CMAP_BEGUN_WRITING || clock_now_ns() >= joining->mark_ns;
-}
-
-static bool
-mark_is_due(const struct core *core)
-{
-	return core->unmarked && core->origin != 0;
-}
-
-/* A key cannot have all characters of a name, so the mark has it in hexadecimal digits. */
 static cs_error_t
 keys_open(const struct replica *replica, struct joining *joining)
 {
 	static const char *const prefixes[] = { "nodelist.node.", "quorum.expected_votes" };
-	char *at = mempcpy(joining->mark, CMAP_BEGUN_PREFIX, strlen(CMAP_BEGUN_PREFIX));
 	cs_error_t error = cmap_initialize(&joining->cmap);
 	cmap_track_handle_t track;
 
@@ -291,9 +254,7 @@ keys_open(const struct replica *replica, struct joining *joining)
 		error = cmap_track_add(joining->cmap, prefixes[i], CMAP_TRACK_PREFIX
 		    | CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY, on_key,
 		    &joining->nodes_changed, &track);
-	for (const char *name = replica->name; *name != '\0'; name++)
-		at += snprintf(at, sizeof "ff", "%02x", (unsigned char) *name);
-	joining->begun = mark_read(joining);
+	mark_open(&joining->mark, joining->cmap, replica->name);
 	if (error == CS_OK)
 		error = cmap_fd_get(joining->cmap, &joining->fds[FD_CMAP].fd);
 	return error == CS_OK ? nodes_count(replica, joining) : error;
@@ -343,6 +304,7 @@ error_explain(cs_error_t error)
 static bool
 keys_serve(struct replica *replica, struct joining *joining)
 {
+	const uint32_t history = replica->core.node_history;
 	bool marks = mark_is_due(&replica->core);
 	cs_error_t error;
 
@@ -351,7 +313,7 @@ keys_serve(struct replica *replica, struct joining *joining)
 		return true;
 	shell_settle(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
-	marks = marks && mark_write(joining);
+	marks = marks && mark_write(&joining->mark, history);
 	error = nodes_count(replica, joining);
 	(void) pthread_mutex_lock(&replica->lock);
 	if (error == CS_OK && marks)
@@ -388,9 +350,7 @@ connection_serve(struct replica *replica)
 		replica->quorum = joining.quorum;
 		replica->quorate_count = 0;
 		replica->connected = true;
-		replica->core.witness |= joining.begun > CMAP_BEGUN_NO;
-		replica->core.unsure = joining.begun < 0;
-		replica->core.unmarked = joining.begun != CMAP_BEGUN_YES;
+		mark_report(&joining.mark, &replica->core);
 		disk_place(replica, joining.nodeid);
 		nodes_report(replica, &joining);
 		while (events_take(replica, joining.fds[FD_QUORUM].revents)

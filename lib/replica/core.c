@@ -222,15 +222,18 @@ static bool
 ack_is_needed(const struct core *core, const struct wire_head *head, uint32_t nodeid)
 {
 	const struct voters *voters = &core->view.electorate.set[NEW];
-	uint32_t count = !core->settings.durable || head->ack >= core->view.last_ack;
+	const bool sender_counts = !core->settings.durable || head->ack >= core->view.last_ack;
+	uint32_t weight = 0;
 
 	for (uint32_t i = 0; i < voters->count; i++) {
 		const struct voter *voter = &voters->voter[i];
-
-		count += voter->id != head->sender && voter->seen[SEEN_ACK] >= core->view.last_ack
+		const bool comes_first = voter->seen[SEEN_ACK] >= core->view.last_ack
 		    && (uint32_t) voter->nodeid - nodeid < core->status.nodeid - nodeid;
+
+		if (voter->id == head->sender ? sender_counts : comes_first)
+			weight += voter_weight(voters, voter);
 	}
-	return !voters_are_majority(voters, count);
+	return !voters_are_majority(voters, weight);
 }
 
 static void
@@ -252,6 +255,7 @@ commands_deliver(struct core *core, const struct wire_head *head, uint32_t nodei
 		core_stop(core, "The %s is too slow: %zu MiB of commands wait for it.",
 		    core->settings.durable && core->disk.taken < core->applied ? "disk" : "program",
 		    log->bytes >> 20);
+	core->offer.command_bytes += entries.left;
 	view->flight_count -= own && view->flight_count > 0;
 	if (!core->settings.durable)
 		view->ack_ns = least(view->ack_ns, needed ? 0 : now_ns + LATE_ACK_NS);
@@ -303,6 +307,10 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 			offer_deliver(core, head->sender, &transfer, now_ns);
 		else if (transfer.to == core->settings.id)
 			fetch_deliver(core, head, nodeid, &transfer, body, now_ns);
+		else if (head->sender == core->settings.id && head->type != WIRE_WANT)
+			offer_delivered(core, transfer.to);
+		if (head->type != WIRE_WANT && body.left > PACE_BYTES_MIN)
+			core->round.transfer_ns = now_ns + core->lease.length_ns;
 	}
 	if (core->stopped)
 		return true;
@@ -313,6 +321,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 		electorate_note(electorate, head->sender, SEEN_ACK, head->ack);
 		electorate_note(electorate, head->sender, SEEN_ECHO, head->echo);
 		electorate_note(electorate, head->sender, SEEN_TIME, now_ns);
+		offer_asker_remove(core, head->sender);
 	}
 	view_commit(core);
 	return true;

@@ -25,14 +25,17 @@ struct voter {
 	uint64_t seen[5];		/* in this view, by enum seen */
 	uint64_t hash;			/* of its digest in this check; 0: none */
 	uint64_t health, claim;		/* the rank of its claim to the turn; 0: none */
+	uint32_t weight;		/* see voter_weight() */
 	bool answered;			/* in the round of this view */
 };
 enum seen { SEEN_ACK, SEEN_ECHO, SEEN_TIME, SEEN_TOLD, SEEN_APPLIED };
 
 /* A majority is more than half of `size`, and more than half of `count`.  Commands and leases need
- * one.  A quorum is more than half of `count`.  It elects a log and changes the voters. */
+ * one.  A quorum is more than half of `count`.  It elects a log and changes the voters.  Among
+ * weighted voters both are more than half of the weight. */
 struct voters {
 	uint32_t size, count;
+	uint32_t weighted_nodes;	/* each has the same weight; 0: each voter has */
 	struct voter voter[REPLICA_COUNT_MAX];
 };
 
@@ -75,8 +78,9 @@ struct rules {
 	bool quorums;			/* a quorum elects; otherwise that takes a majority */
 	bool wishes;			/* a replica can leave, decline the lead, or have failed */
 	bool rivals;			/* lineages, swift restores, and turns for snapshots */
+	bool nodes;			/* weighted voters */
 };
-enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_NEWEST };
+enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_LINEAGE, EDITION_NEWEST };
 extern const struct rules editions[EDITION_NEWEST + 1];
 
 struct round {
@@ -86,7 +90,9 @@ struct round {
 	bool refused;			/* all have answered, and no log is elected */
 	const struct rules *rules;	/* the oldest that a member has shown */
 	bool patient;			/* a rival has been too late */
-	bool preface_due, hello_due, close_due;
+	bool preface_due, hello_due;
+	const struct rules *close_due;	/* the rules of that CLOSE; NULL: none is due */
+	uint64_t transfer_ns;		/* until then an answer may wait behind a transfer */
 	uint64_t again_ns;		/* a rival that was late asks again; 0: it need not */
 	uint64_t open_ns, hello_ns, close_ns;
 	uint64_t patience_ns;		/* how long it waits for the next answer */
@@ -94,6 +100,7 @@ struct round {
 	uint32_t prompt_count;		/* 0: the round has ended with all, or one was slow */
 	uint64_t prompt[REPLICA_COUNT_MAX];	/* the ids that have answered in time */
 	uint32_t hello_count, preface_count;
+	uint32_t ignored_count;		/* answers of older replicas that are set aside */
 	struct hello *hello[REPLICA_COUNT_MAX], *preface[REPLICA_COUNT_MAX];
 };
 
@@ -105,10 +112,11 @@ struct view {
 	bool settled;			/* a quorum of both sets has adopted it */
 	bool counts_me;			/* it began with this replica in one of the sets */
 	bool deferred;			/* it only finishes an earlier change of the voters */
+	bool is_interim;		/* it prepares the begin or end of weighted voters */
+	bool is_replaced;		/* voters that do not close fill the slot of this one */
 	bool newcomers;			/* a member is on its way to a vote */
 	bool heirs_failed;		/* some have failed on a command, and all others close */
 	uint32_t closer_count;		/* of the members that have said that they close */
-	uint32_t stayer_count;		/* of the new voters that have answered, and do not */
 	bool asked;			/* this replica has asked for the next round */
 	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
 	uint64_t origin;
@@ -167,6 +175,22 @@ struct loan {				/* a tool saves this snapshot as a backup */
 	uint64_t tool, kept_ns;		/* no other tool takes its place before that time */
 };
 
+#define PACE_BYTES_MIN	1024u
+struct pace {				/* the congestion control of one transfer */
+	uint64_t window;		/* so many bytes may be unacknowledged */
+	uint64_t base_ns;		/* the shortest round trip */
+	/* The message that is being timed, and the counters when it left; 0 bytes: none is. */
+	uint64_t flight_bytes, end, sent_ns, command_bytes;
+};
+
+struct asker {
+	struct transfer want;		/* its last one; `to` is the asker */
+	uint64_t offset;		/* of the next piece */
+	/* Entries and the first piece are a single answer, which then awaits the next WANT. */
+	enum { ANSWER_DUE, ANSWER_SENT, ANSWER_DELIVERED } answer;
+	struct pace pace;
+};
+
 struct offer {				/* others catch up */
 	enum { OFFER_NONE, OFFER_WANTED, OFFER_MAKING, OFFER_MADE, OFFER_FAILED } state;
 	struct snapshot snapshot;
@@ -178,7 +202,8 @@ struct offer {				/* others catch up */
 	bool has_failed;		/* the last making */
 	bool in_callback, forks;	/* the host sets them: the program stands, or has a child */
 	uint32_t want_count;
-	struct transfer want[REPLICA_COUNT_MAX];	/* `to` is the asker */
+	struct asker asker[REPLICA_COUNT_MAX];
+	uint64_t command_bytes;		/* that the group has delivered */
 	struct loan loan[LOANS_MAX];
 };
 
@@ -315,6 +340,9 @@ struct core {
 	bool witness;			/* there has been a state; the host may set it too */
 	bool unsure;			/* the host sets it if its node may have forgotten one */
 	bool unmarked;			/* the host sets it, and a start awaits core_marked() */
+	bool overflows;			/* and this if its daemon had no room for some names */
+	bool marks_history;		/* the daemon records `node_history` with the mark */
+	uint32_t node_history;		/* the low half of this node's last origin; 0: unknown */
 	bool restart_ignored;
 	bool is_durable;		/* a quorum has adopted `electorate.durable_from` */
 	uint32_t node_count, nodes[REPLICA_COUNT_MAX];	/* the host may set them, for reasons */
@@ -368,6 +396,7 @@ struct core {
 	uint64_t why_number;
 	char why_waiting[REASON_BYTES];
 	bool awaits_choice, awaits_lost;	/* two of the reasons for a wait */
+	bool wait_alarms;		/* the log gets the reason */
 	struct replica_status status;
 	bool status_changed;
 };
@@ -418,7 +447,9 @@ size_t core_output(struct core *core, uint8_t *buffer, uint64_t now_ns);
 /* `len` is WIRE_BARRIER for a barrier. */
 cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline_ns,
     void *cookie);
-/* The node will remember that there has been a state. */
+/* Whether the daemon records the history of its node, and what it has; 0: nothing yet. */
+void core_node_history(struct core *core, bool is_recorded, uint32_t history);
+/* The node will remember that there has been a state, and `node_history`. */
 void core_marked(struct core *core);
 /* The request ends when a view begins, or when a replica with a state comes or goes. */
 void core_restart(struct core *core);

@@ -115,6 +115,18 @@ core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns)
 }
 
 void
+core_node_history(struct core *core, bool is_recorded, uint32_t history)
+{
+	const bool knows_better = core->origin != 0 && core->node_history != 0;
+
+	core->marks_history = is_recorded;
+	if (is_recorded && knows_better)
+		core->unmarked |= core->node_history != history;
+	else if (is_recorded)
+		core->node_history = history;
+}
+
+void
 core_marked(struct core *core)
 {
 	core->unmarked = false;

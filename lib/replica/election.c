@@ -1,103 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Majorities, and what a round comes to.  The result depends only on the messages of the round, so
- * all members that see its end get the same one.
+ * The result of a round.  It depends only on the messages of the round, so all members that see
+ * its end get the same one.
  */
 #include "lib/replica/parts.h"
-
-struct voter *
-voters_find(struct voters *voters, uint64_t id)
-{
-	for (uint32_t i = 0; i < voters->count; i++)
-		if (voters->voter[i].id == id)
-			return &voters->voter[i];
-	return NULL;
-}
-
-bool
-voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first,
-    const struct rules *rules)
-{
-	if (!rules->quorums)
-		return voters_are_majority(voters, count);
-	return 2 * count > voters->count
-	    || (with_first && voters->count > voters->size && 2 * count == voters->count);
-}
-
-bool
-voters_are_majority(const struct voters *voters, uint32_t count)
-{
-	return 2 * count > most(voters->size, voters->count);
-}
-
-static uint64_t
-voters_reached(const struct voters *voters, enum seen what)
-{
-	uint64_t reached = 0;
-
-	for (uint32_t i = 0; i < voters->count; i++) {
-		const uint64_t value = voters->voter[i].seen[what];
-		uint32_t count = 0;
-
-		if (value <= reached)
-			continue;
-		for (uint32_t k = 0; k < voters->count; k++)
-			count += voters->voter[k].seen[what] >= value;
-		if (voters_are_majority(voters, count))
-			reached = value;
-	}
-	return reached;
-}
-
-uint64_t
-electorate_reached(const struct electorate *electorate, enum seen what)
-{
-	const uint64_t reached = voters_reached(&electorate->set[NEW], what);
-
-	if (electorate->set[OLD].count == 0)
-		return reached;
-	return least(reached, voters_reached(&electorate->set[OLD], what));
-}
-
-void
-electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint64_t value)
-{
-	for (int set = NEW; set <= OLD; set++) {
-		struct voter *voter = voters_find(&electorate->set[set], id);
-
-		if (voter != NULL)
-			voter->seen[what] = most(voter->seen[what], value);
-	}
-}
-
-static void
-voters_add(struct voters *voters, uint64_t id, uint64_t nodeid, uint64_t traits)
-{
-	if (voters_find(voters, id) != NULL)
-		return;
-	assert(voters->count < REPLICA_COUNT_MAX);
-	voters->voter[voters->count++] =
-	    (struct voter) { .id = id, .nodeid = nodeid, .traits = traits };
-}
-
-static void
-voters_copy(struct voters *to, const struct voters *from)
-{
-	to->size = from->size;
-	to->count = 0;
-	for (uint32_t i = 0; i < from->count; i++)
-		voters_add(to, from->voter[i].id, from->voter[i].nodeid, from->voter[i].traits);
-}
-
-void
-electorate_copy(struct electorate *to, const struct electorate *from)
-{
-	voters_copy(&to->set[NEW], &from->set[NEW]);
-	voters_copy(&to->set[OLD], &from->set[OLD]);
-	to->founding = from->founding;
-	to->durable_from = from->durable_from;
-}
 
 /* --- the log of the next view -------------------------------------------------------------- */
 
@@ -132,22 +39,23 @@ static bool
 round_has_majority(const struct round *round, const struct voters *voters, const struct hello *log,
     const struct rules *rules)
 {
-	uint32_t count = 0, empty_count = 0;
-	bool with_first = false;
+	bool has_state[REPLICA_COUNT_MAX] = { false };
+	uint32_t weight = 0, empty_weight = 0;
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
 		if (!hello_votes_in(hello, voters, log, rules))
 			continue;
-		count++;
-		empty_count += hello->says.origin == 0
-		    && !(rules->rivals && hello_precedes(hello, log));
-		with_first |= hello->id == voters->voter[0].id && hello->says.origin != 0;
+		weight += voters_weight_of(voters, hello->id);
+		if (hello->says.origin == 0 && !(rules->rivals && hello_precedes(hello, log)))
+			empty_weight += voters_weight_of(voters, hello->id);
+		for (uint32_t k = 0; k < voters->count; k++)
+			has_state[k] |= hello->id == voters->voter[k].id && hello->says.origin != 0;
 	}
-	if (count < voters->count && !round_is_complete(round, log->says.origin))
-		count -= empty_count;
-	return voters_are_quorum(voters, count, with_first, rules);
+	if (weight < voters_total(voters) && !round_is_complete(round, log->says.origin))
+		weight -= empty_weight;
+	return voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules);
 }
 
 static bool
@@ -242,7 +150,7 @@ start_is_possible(const struct core *core, struct verdict *verdict)
 	else if (round->hello_count < core->member_count)
 		verdict->lacks = LACKS_MEMBER;
 	else if (round_count(round, HELLO_AWAITS) > 0)
-		verdict->lacks = LACKS_STATE;
+		verdict->lacks = round_count(round, HELLO_WITNESS) > 0 ? LACKS_STATE : LACKS_RECORD;
 	else if (round_count(round, HELLO_WHOLE) < round->hello_count)
 		verdict->lacks = LACKS_NODES;
 	return verdict->lacks == LACKS_ANSWERS;
@@ -298,8 +206,6 @@ election_decide(const struct core *core, const struct rules *rules, struct verdi
 {
 	const struct round *round = &core->round;
 
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		rules = rules_lower(rules, round->hello[i]->says.flags);
 	*verdict = (struct verdict) { .rules = rules };
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_is_elected(round, round->hello[i], rules))
@@ -403,18 +309,90 @@ voters_rank(struct voters *next, struct voters *last)
 	}
 }
 
+/* While a node is absent, half of another node's voters must be able to fail.  A present voter that
+ * is alone on its node decides that tie in favour of either half. */
+static void
+voters_rank_single(struct voters *next, const struct round *round)
+{
+	const struct voter first = next->voter[0];
+
+	for (struct voter *v = next->voter; v < next->voter + next->count; v++) {
+		const bool is_single = v->weight * next->weighted_nodes == voters_total(next);
+
+		if (is_single && round_hello(round, v->id) != NULL) {
+			next->voter[0] = *v;
+			*v = first;
+			voters_weigh(next);
+			return;
+		}
+	}
+}
+
+static bool
+round_counts_by_nodes(const struct round *round, const struct verdict *verdict,
+    const struct voters *last)
+{
+	if (!verdict->rules->nodes || round->ignored_count > 0)
+		return false;
+	if (round_count(round, HELLO_EACH_NODE) < round->hello_count)
+		return false;
+	return verdict->founds || voters_all_have(last, TRAIT_BY_NODES);
+}
+
+/* Each node has one slot, which an absent voter keeps unless its node has a present one.  False: a
+ * slot would be vacant, or the present voters would be no quorum, and `present` is unchanged. */
+static bool
+voters_fill_nodes(struct voters *present, struct voters *last, const struct round *round,
+    bool keeps_absent)
+{
+	const uint32_t present_nodes = voters_node_count(present);
+	uint32_t nodes = present_nodes;
+	struct voters next;
+
+	voters_copy(&next, present);
+	if (keeps_absent)
+		next.size = (uint32_t) least(next.size, most(last->size, nodes));
+	for (uint32_t i = 0; i < last->count && keeps_absent; i++) {
+		const struct voter *voter = &last->voter[i];
+		const bool has_room = nodes < next.size && next.count < REPLICA_COUNT_MAX;
+		const bool is_absent = round_hello(round, voter->id) == NULL;
+
+		if (has_room && is_absent && !voters_have_node(&next, voter->nodeid)) {
+			voters_add(&next, voter->id, voter->nodeid, voter->traits);
+			nodes++;
+		}
+	}
+	if (nodes < next.size || 2 * present_nodes <= nodes)
+		return false;
+	if (next.count > next.size && last->count > 0)
+		voters_rank(&next, last);
+	if (next.count > nodes)
+		voters_weigh(&next);
+	if (next.count > nodes && present_nodes < nodes)
+		voters_rank_single(&next, round);
+	voters_copy(present, &next);
+	return true;
+}
+
 static void
 voters_change(const struct round *round, const struct verdict *verdict, const struct voters *last,
     struct electorate *electorate)
 {
 	struct voters *next = &electorate->set[NEW];
+	/* A restart ends the wait for absent founders. */
+	const bool keeps_absent = !verdict->founds
+	    && (round_count(round, HELLO_RESTART) == 0 || !electorate->founding);
 
-	next->count = electorate->set[OLD].count = 0;
+	voters_clear(next);
+	voters_clear(&electorate->set[OLD]);
 	next->size = round_size(round);
 	voters_admit(next, round, verdict);
 	electorate->founding |= verdict->founds;
-	if (election_is_swift(verdict) && verdict->elected != NULL)
+	if (!verdict->founds || (election_is_swift(verdict) && verdict->elected != NULL))
 		voters_copy(&electorate->set[OLD], last);
+	if (round_counts_by_nodes(round, verdict, last)
+	    && voters_fill_nodes(next, &electorate->set[OLD], round, keeps_absent))
+		return;
 	if (verdict->founds)
 		return;
 	/* A new node counts only when it has a replica. */
@@ -422,21 +400,10 @@ voters_change(const struct round *round, const struct verdict *verdict, const st
 		next->size = (uint32_t) least(next->size, most(last->size, next->count));
 	if (!voters_are_majority(next, next->count))
 		next->size = last->size;
-	/* A restart ends the wait for absent founders. */
-	if (round_count(round, HELLO_RESTART) == 0 || !electorate->founding)
+	if (keeps_absent)
 		voters_fill(next, last, round, verdict->rules);
-	voters_copy(&electorate->set[OLD], last);
 	if (verdict->rules->quorums && next->count > next->size)
 		voters_rank(next, &electorate->set[OLD]);
-}
-
-bool
-voters_all_have(const struct voters *voters, uint64_t trait)
-{
-	for (uint32_t i = 0; i < voters->count; i++)
-		if ((voters->voter[i].traits & trait) == 0)
-			return false;
-	return true;
 }
 
 /* The state is durable once no stored view needs a voter without a directory. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Catching up.  The replica asks a donor for a few pieces at a time, so commands never wait
- * behind more than these.  It gets the entries that it lacks, after a snapshot if the donor has
+ * Catching up.  The replica asks a donor for a few pieces at a time, and the donor paces
+ * them (pace.c).  It gets the entries that it lacks, after a snapshot if the donor has
  * dropped some of them.  Its own log and state stay until everything is there, because a later
  * round may need them.  A snapshot holds only committed entries, so it outlasts views.
  */

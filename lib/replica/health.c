@@ -157,7 +157,8 @@ health_blocker(const struct core *core, uint64_t now_ns)
 	uint32_t count = 0;
 
 	for (const struct voter *v = voters->voter; sick && v < voters->voter + voters->count; v++)
-		count += (v->health & flags) == 0 && voter_is_heard(core, v, now_ns);
+		if ((v->health & flags) == 0 && voter_is_heard(core, v, now_ns))
+			count += voter_weight(voters, v);
 	return voters_are_majority(voters, count) ? NULL : sick;
 }
 

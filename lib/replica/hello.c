@@ -10,7 +10,7 @@ uint64_t
 hello_traits(const struct core *core)
 {
 	return core->settings.version | TRAIT_MODERN | TRAIT_SUSPECTS
-	    | (core->settings.durable ? TRAIT_DISK : 0);
+	    | (core->settings.durable ? TRAIT_DISK : 0) | (core->each_node ? TRAIT_BY_NODES : 0);
 }
 
 uint8_t *
@@ -92,7 +92,8 @@ static uint64_t
 hello_flags(const struct core *core, uint64_t now_ns)
 {
 	const bool damaged = core->disk.damaged && core->origin == 0;
-	const bool awaits = core->settings.waits_if_lost && core->witness && core->origin == 0;
+	const bool may_be_lost = core->witness || (core->unsure && core->overflows);
+	const bool awaits = core->settings.waits_if_lost && may_be_lost && core->origin == 0;
 	const bool restarts = core->restart != RESTART_NONE && !restart_is_suspended(core);
 	/* A first start must not overtake the restart, because it may take another state. */
 	const bool whole = core->whole && !restart_is_suspended(core);
@@ -133,13 +134,19 @@ hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 	};
 
 	at = wire_put(at, &says, sizeof says);
-	for (int k = NEW; k <= OLD; k++)
-		for (uint32_t i = 0; i < set[k].count; i++) {
-			const struct voter *voter = &set[k].voter[i];
+	for (int k = NEW; k <= OLD; k++) {
+		struct voters masked;
+
+		voters_copy(&masked, &set[k]);
+		voters_mask(&masked, true);
+		assert(masked.count == set[k].count);
+		for (uint32_t i = 0; i < masked.count; i++) {
+			const struct voter *voter = &masked.voter[i];
 			const struct wire_voter wire = { voter->id, voter->nodeid };
 
 			at = wire_put(at, &wire, sizeof wire);
 		}
+	}
 	return at;
 }
 
@@ -167,6 +174,7 @@ hello_read(struct hello *hello, struct reader body)
 			voters->voter[voters->count].id = voter.id;
 			voters->voter[voters->count].nodeid = voter.nodeid;
 		}
+		voters_mask(voters, false);
 	}
 	return body.left == 0;
 }

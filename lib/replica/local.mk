@@ -10,10 +10,12 @@ libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica
 	lib/replica/rivals.c lib/replica/round.c lib/replica/skip.c lib/replica/status.c \
 	lib/replica/store.c lib/replica/store.h lib/replica/upkeep.c lib/replica/view.c \
 	lib/replica/wire.h lib/replica/answers.c lib/replica/operator.h lib/replica/parts.h \
-	lib/replica/backlog.c lib/replica/suspect.c lib/replica/suspect.h
+	lib/replica/backlog.c lib/replica/suspect.c lib/replica/suspect.h lib/replica/pace.c \
+	lib/replica/voters.c
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
 	lib/replica/crash.c lib/replica/unfinished.c \
+	lib/replica/mark.c lib/replica/mark.h \
 	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \
 	lib/replica/operator.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
 # The cleanup handlers must also run when a callback throws an exception of C++.

@@ -44,27 +44,84 @@ offer_forget(struct core *core)
 		offer_drop(core);
 }
 
+static struct asker *
+asker_find(struct offer *offer, uint64_t id)
+{
+	for (uint32_t i = 0; i < offer->want_count; i++)
+		if (offer->asker[i].want.to == id)
+			return &offer->asker[i];
+	return NULL;
+}
+
 /* The group loses nothing within a view, so the pieces that are on their way are not sent again. */
+static void
+asker_update(const struct core *core, struct asker *asker, const struct transfer *want,
+    uint64_t now_ns)
+{
+	const struct transfer *last = &asker->want;
+	const bool continues = last->serial == want->serial && last->stateless == want->stateless
+	    && last->drafted == want->drafted;
+	/* Acknowledgements of a draft may cross the first piece. */
+	const bool is_draft = want->serial == 0 && asker->answer != ANSWER_DUE;
+	const bool repeats = continues && last->index == want->index
+	    && (last->offset == want->offset || is_draft);
+	const bool streams = continues && asker->answer == ANSWER_DUE;
+
+	if (repeats && (asker->answer == ANSWER_SENT || last->offset != want->offset)) {
+		asker->want.offset = want->offset;
+		return;
+	}
+	if (!repeats)
+		pace_acknowledged(core, &asker->pace, streams ? want->offset : NEVER, now_ns);
+	asker->offset = streams ? most(asker->offset, want->offset) : want->offset;
+	asker->answer = ANSWER_DUE;
+	asker->want = *want;
+}
+
 void
-offer_deliver(struct core *core, uint64_t asker, const struct transfer *want, uint64_t now_ns)
+offer_deliver(struct core *core, uint64_t sender, const struct transfer *want, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
-	uint64_t offset = want->offset;
-	uint32_t i = 0;
+	struct asker *asker = asker_find(offer, sender);
 
-	while (i < offer->want_count && offer->want[i].to != asker)
-		i++;
-	if (!core->view.synced || i == REPLICA_COUNT_MAX)
+	if (!core->view.synced || (asker == NULL && offer->want_count == REPLICA_COUNT_MAX))
 		return;
-	if (i < offer->want_count && want->total != 0 && offer->want[i].serial == want->serial
-	    && offer->want[i].stateless == want->stateless
-	    && offer->want[i].drafted == want->drafted)
-		offset = most(offset, offer->want[i].offset);
-	offer->want_count += i == offer->want_count;
-	offer->want[i] = *want;
-	offer->want[i].to = asker;
-	offer->want[i].offset = offset;
+	if (asker == NULL) {
+		asker = &offer->asker[offer->want_count++];
+		*asker = (struct asker) { .want = *want };
+		pace_begin(&asker->pace);
+	}
+	asker_update(core, asker, want, now_ns);
+	asker->want.to = sender;
 	offer->used_ns = offer->asked_ns = now_ns;
+}
+
+void
+offer_delivered(struct core *core, uint64_t id)
+{
+	struct asker *asker = asker_find(&core->offer, id);
+
+	if (asker != NULL && asker->answer == ANSWER_SENT)
+		asker->answer = ANSWER_DELIVERED;
+}
+
+void
+offer_asker_remove(struct core *core, uint64_t id)
+{
+	struct asker *asker = asker_find(&core->offer, id);
+
+	if (asker != NULL)
+		*asker = core->offer.asker[--core->offer.want_count];
+}
+
+/* A replica that has a part of the snapshot would have to start over. */
+static uint64_t
+offer_idle_ns(const struct offer *offer)
+{
+	for (uint32_t i = 0; i < offer->want_count; i++)
+		if (offer->asker[i].want.serial == offer->snapshot.serial)
+			return SNAPSHOT_PATIENCE_NS;
+	return OFFER_IDLE_NS;
 }
 
 /* The donor keeps a snapshot while another replica fetches it. */
@@ -77,7 +134,7 @@ core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns)
 		offer->used_ns = now_ns;
 		return &offer->snapshot;
 	}
-	if (offer->state == OFFER_MADE && now_ns >= offer->asked_ns + OFFER_IDLE_NS)
+	if (offer->state == OFFER_MADE && now_ns >= offer->asked_ns + offer_idle_ns(offer))
 		offer_drop(core);
 	if (offer->state == OFFER_NONE && core->origin != 0 && core->applied >= index_min)
 		offer->state = OFFER_WANTED;
@@ -181,62 +238,109 @@ offer_tick(struct core *core, uint64_t now_ns)
 	}
 	if (offer->state != OFFER_MADE && offer->state != OFFER_FAILED)
 		return NEVER;
-	if (now_ns < offer->used_ns + OFFER_IDLE_NS && offer->snapshot.index >= core->log.base
+	if (now_ns < offer->used_ns + offer_idle_ns(offer)
+	    && offer->snapshot.index >= core->log.base
 	    && core->log.bytes < core->settings.log_bytes_max / 2)
-		return offer->used_ns + OFFER_IDLE_NS;
+		return offer->used_ns + offer_idle_ns(offer);
 	offer_drop(core);
 	return NEVER;
 }
 
 static uint8_t *
-entries_write(const struct core *core, const struct transfer *want, uint8_t *at)
+entries_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t now_ns)
 {
-	const uint8_t *start = at = transfer_put(at, want);
+	const uint64_t room = least(ENTRIES_PIECES * core->settings.piece_bytes,
+	    asker->pace.window);
+	const uint8_t *start = at = transfer_put(at, &asker->want);
 
-	assert(ENTRIES_PIECES * core->settings.piece_bytes <= REPLICA_COMMAND_MAX);
-	for (uint64_t i = want->index; i < core->view.start; i++) {
+	assert(room <= REPLICA_COMMAND_MAX);
+	for (uint64_t i = asker->want.index; i < core->view.start; i++) {
 		const struct entry *entry = log_at(&core->log, i);
 		const size_t bytes = (size_t) (at - start) + wire_padded(entry->head.len);
 
-		if (at > start && bytes > ENTRIES_PIECES * core->settings.piece_bytes)
+		if (at > start && bytes > room)
 			break;
 		at = wire_entry_put(at, &entry->head, entry->data);
 	}
+	asker->answer = ANSWER_SENT;
+	pace_sent(core, &asker->pace, (uint64_t) (at - start), NEVER, now_ns);
 	return at;
 }
 
-static uint8_t *
-draft_write(const struct core *core, struct transfer *want, uint8_t *at)
+/* Only checksums travel for the part that the asker has as a draft. */
+static uint64_t
+flight_bytes(const struct asker *asker)
 {
-	const struct transfer piece = { .to = want->to, .offset = want->offset };
-	const size_t bytes = core->settings.piece_bytes;
-	uint8_t *data = transfer_put(at, &piece);
+	return asker->offset - least(most(asker->want.offset, asker->want.drafted), asker->offset);
+}
 
-	if (want->serial != 0 || want->offset >= want->total || core->settings.snapshot_peek == NULL
-	    || !core->settings.snapshot_peek(core, want->offset, data, bytes))
-		return NULL;
-	want->offset += bytes;
-	return data + bytes;
+static bool
+window_is_full(const struct asker *asker)
+{
+	return asker->offset >= asker->want.total || flight_bytes(asker) >= asker->pace.window;
+}
+
+/* Only a full window shows how much the network carries. */
+static void
+stream_advance(const struct core *core, struct asker *asker, size_t bytes, uint64_t now_ns)
+{
+	asker->offset += bytes;
+	if (window_is_full(asker))
+		pace_sent(core, &asker->pace, flight_bytes(asker), asker->offset, now_ns);
 }
 
 static uint8_t *
-piece_write(const struct core *core, struct transfer *want, uint8_t *at)
+draft_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t now_ns)
+{
+	const struct transfer piece = { .to = asker->want.to, .offset = asker->offset };
+	const size_t bytes = pace_piece_bytes(core, &asker->pace, flight_bytes(asker));
+	uint8_t *data = transfer_put(at, &piece);
+
+	if (asker->want.serial != 0 || window_is_full(asker) || core->settings.snapshot_peek == NULL
+	    || !core->settings.snapshot_peek(core, asker->offset, data, bytes))
+		return NULL;
+	stream_advance(core, asker, bytes, now_ns);
+	return data + bytes;
+}
+
+/* The first piece names the snapshot.  The first release also asks for each further one. */
+static uint8_t *
+single_write(const struct core *core, struct asker *asker, struct transfer *piece, uint8_t *at,
+    uint64_t now_ns)
+{
+	const bool follows_draft = asker->want.serial == 0 && asker->offset > 0;
+	const uint64_t room = follows_draft ? PACE_BYTES_MIN : asker->pace.window;
+	const size_t bytes = (size_t) least(piece->total - piece->offset,
+	    least(room, core->settings.piece_bytes));
+
+	piece->after_failure = piece->offset == 0 && core->offer.snapshot.failed;
+	asker->answer = ANSWER_SENT;
+	if (!follows_draft)
+		pace_sent(core, &asker->pace, bytes, NEVER, now_ns);
+	return mempcpy(transfer_put(at, piece), core->offer.snapshot.data + piece->offset, bytes);
+}
+
+static uint8_t *
+piece_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t now_ns)
 {
 	const struct snapshot *snapshot = &core->offer.snapshot;
-	struct transfer piece = { .to = want->to, .index = snapshot->index,
+	const bool has_begun = asker->want.serial == snapshot->serial;
+	struct transfer piece = { .to = asker->want.to, .index = snapshot->index,
 	    .serial = snapshot->serial, .total = snapshot->total,
-	    .offset = want->serial == snapshot->serial ? least(want->offset, snapshot->total) : 0 };
-	const size_t bytes = (size_t) least(piece.total - piece.offset, core->settings.piece_bytes);
+	    .offset = has_begun ? least(asker->offset, snapshot->total) : 0 };
+	const uint64_t drafted = most(least(asker->want.drafted, piece.total), piece.offset);
+	size_t bytes = pace_piece_bytes(core, &asker->pace, flight_bytes(asker));
 	uint64_t sum;
 
-	if (want->serial != snapshot->serial)
-		want->total = 0;
-	else if (want->total != 0 && piece.offset >= least(want->total, piece.total))
+	if (piece.offset == 0 || asker->want.total == 0)
+		return single_write(core, asker, &piece, at, now_ns);
+	if (piece.offset == piece.total || window_is_full(asker))
 		return NULL;
-	want->offset = piece.offset + bytes;
-	if (piece.offset > 0 && want->offset <= want->drafted && bytes % WIRE_PIECE_UNIT == 0)
-		piece.summed = bytes;
-	piece.after_failure = piece.offset == 0 && snapshot->failed;
+	piece.summed = least(drafted - piece.offset, core->settings.piece_bytes)
+	    / WIRE_PIECE_UNIT * WIRE_PIECE_UNIT;
+	bytes = (size_t) (piece.summed != 0 ? piece.summed
+	    : least(piece.total - piece.offset, bytes));
+	stream_advance(core, asker, bytes, now_ns);
 	at = transfer_put(at, &piece);
 	if (piece.summed == 0)
 		return mempcpy(at, snapshot->data + piece.offset, bytes);
@@ -244,27 +348,30 @@ piece_write(const struct core *core, struct transfer *want, uint8_t *at)
 	return wire_put(at, &sum, sizeof sum);
 }
 
-/* NULL: the asker must wait for the snapshot. */
+/* NULL: the asker must wait for the snapshot, or for room in its window. */
 static uint8_t *
-want_answer(struct core *core, struct transfer *want, struct wire_head *head, uint8_t *at,
+want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint8_t *at,
     uint64_t now_ns)
 {
+	const struct transfer *want = &asker->want;
 	struct offer *offer = &core->offer;
 
 	if (!want->stateless && want->index >= most(core->log.base, core->skipped)) {
 		head->type = WIRE_ENTRIES;
-		return entries_write(core, want, at);
+		return entries_write(core, asker, at, now_ns);
 	}
 	/* An asker chooses a donor that has announced a failure only if all donors have one. */
 	if (core->failed != 0 && !(core->view.rules->wishes && (core->view.said & HELLO_FAILED)))
 		return NULL;
 	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
 		head->type = WIRE_PIECE;
-		return (offer->state == OFFER_MADE ? piece_write : draft_write)(core, want, at);
+		return (offer->state == OFFER_MADE ? piece_write : draft_write)(core, asker, at,
+		    now_ns);
 	}
 	if (offer->state == OFFER_FAILED) {
 		offer->state = OFFER_NONE;
 		head->type = WIRE_REFUSE;
+		asker->answer = ANSWER_SENT;
 		return transfer_put(at, want);
 	}
 	if (offer->state == OFFER_NONE && health_has_turn(core, false, now_ns))
@@ -277,16 +384,11 @@ uint8_t *
 offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
+	uint8_t *end = NULL;
 
 	offer->awaits_turn = false;
-	for (uint32_t i = 0; i < offer->want_count; i++) {
-		uint8_t *end = want_answer(core, &offer->want[i], head, at, now_ns);
-
-		if (end == NULL)
-			continue;
-		if (head->type != WIRE_PIECE || offer->want[i].total == 0)
-			offer->want[i] = offer->want[--offer->want_count];
-		return end;
-	}
-	return NULL;
+	for (uint32_t i = 0; i < offer->want_count && end == NULL; i++)
+		if (offer->asker[i].answer == ANSWER_DUE)
+			end = want_answer(core, &offer->asker[i], head, at, now_ns);
+	return end;
 }

@@ -7,13 +7,46 @@
 #define REPLICA_PARTS_H
 #include "lib/replica/core.h"
 
+static inline uint32_t
+voter_weight(const struct voters *voters, const struct voter *voter)
+{
+	return voters->weighted_nodes != 0 ? voter->weight : 1;
+}
+
+static inline void
+voters_clear(struct voters *voters)
+{
+	voters->count = voters->weighted_nodes = 0;
+}
+
+static inline bool
+electorate_is_weighted(const struct electorate *electorate)
+{
+	return electorate->set[NEW].weighted_nodes != 0 || electorate->set[OLD].weighted_nodes != 0;
+}
+
 struct voter *voters_find(struct voters *voters, uint64_t id);
-bool voters_are_majority(const struct voters *voters, uint32_t count);
-/* Among more voters than places, the half with the first voter is one too. */
-bool voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first,
+void voters_add(struct voters *voters, uint64_t id, uint64_t nodeid, uint64_t traits);
+void voters_copy(struct voters *to, const struct voters *from);
+/* Returns 0 for a replica that is no voter. */
+uint32_t voters_weight_of(const struct voters *voters, uint64_t id);
+uint32_t voters_total(const struct voters *voters);
+bool voters_are_majority(const struct voters *voters, uint32_t weight);
+/* Among more voters than places, the half that wins the tie is one too. */
+bool voters_are_quorum(const struct voters *voters, uint32_t weight, bool wins_tie,
     const struct rules *rules);
+/* The subset has the first voter and, if the voters are weighted, voters on most nodes. */
+bool voters_win_tie(const struct voters *voters, const bool is_in[]);
 bool voters_all_have(const struct voters *voters, uint64_t trait);
-/* How many of them have adopted the view. */
+bool voters_have_node(const struct voters *voters, uint64_t nodeid);
+uint32_t voters_node_count(const struct voters *voters);
+/* Gives each node the same weight, and divides that among its voters. */
+void voters_weigh(struct voters *voters);
+/* They are weighted, or would be as soon as a node had a second one. */
+bool voters_count_by_nodes(const struct voters *voters);
+/* Converts weighted voters to the form of VOTER_MASKED, or back.  Other sets stay as they are. */
+void voters_mask(struct voters *voters, bool masks);
+/* The weight of those that have adopted the view. */
 uint32_t voters_adopted(const struct voters *voters);
 /* The highest value that a majority of each set has reached. */
 uint64_t electorate_reached(const struct electorate *electorate, enum seen what);
@@ -29,11 +62,12 @@ struct verdict {
 	bool replaces;			/* with the backup of the source */
 	const struct rules *rules;
 	enum { LACKS_ANSWERS, LACKS_VOTERS, LACKS_DIRECTORY, LACKS_MAJORITY, LACKS_EACH_NODE,
-	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES, LACKS_STATE, LACKS_CHOICE
+	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES, LACKS_STATE, LACKS_CHOICE,
+	    LACKS_RECORD, LACKS_HISTORY
 	} lacks;			/* without a source */
 	const struct hello *best;
 };
-/* Each replica that takes this for the end of the round knows `rules`. */
+/* Each replica that has answered, or takes this for the end of the round, knows `rules`. */
 bool election_decide(const struct core *core, const struct rules *rules, struct verdict *verdict);
 bool election_is_synced(const struct verdict *verdict, const struct hello *hello);
 /* The answer whose voters the view continues, or would. */
@@ -181,9 +215,22 @@ uint64_t fetch_tick(struct core *core, uint64_t now_ns);
 uint8_t *fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 void fetch_free(struct core *core);
 void offer_forget(struct core *core);
-void offer_deliver(struct core *core, uint64_t asker, const struct transfer *want, uint64_t now_ns);
+void offer_deliver(struct core *core, uint64_t sender, const struct transfer *want,
+    uint64_t now_ns);
+/* An own answer has come back from the group. */
+void offer_delivered(struct core *core, uint64_t id);
+void offer_asker_remove(struct core *core, uint64_t id);
 uint64_t offer_tick(struct core *core, uint64_t now_ns);
 uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
+
+void pace_begin(struct pace *pace);
+/* By so much may a transfer delay other messages. */
+uint64_t pace_delay_ns(const struct core *core);
+size_t pace_piece_bytes(const struct core *core, const struct pace *pace, uint64_t flight_bytes);
+/* Times the round trip of the message that ends at `end`, unless another one is being timed. */
+void pace_sent(const struct core *core, struct pace *pace, uint64_t flight_bytes, uint64_t end,
+    uint64_t now_ns);
+void pace_acknowledged(const struct core *core, struct pace *pace, uint64_t end, uint64_t now_ns);
 
 /* End the requests whose deadline is at most `now_ns`, and with `sent` all that were sent.
  * Returns how many stay open. */

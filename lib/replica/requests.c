@@ -91,7 +91,7 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 	bool fits;
 
 	if (!view->votes || view->electorate.founding || request == NULL
-	    || !voters_are_majority(voters, voters->count)
+	    || !voters_are_majority(voters, voters_total(voters))
 	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT)
 	    || !backlog_admits(core, request))
 		return NULL;

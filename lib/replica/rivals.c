@@ -112,26 +112,42 @@ rival_find(const struct round *round, const struct hello *log)
 	return NULL;
 }
 
+/* One of the histories has a voter on each node of the present cluster. */
+static bool
+rivals_count_by_nodes(const struct round *round, const struct rules *rules)
+{
+	for (uint32_t i = 0; i < round->hello_count && rules->nodes; i++) {
+		const struct voters *voters = &round->hello[i]->electorate.set[NEW];
+
+		if (voters->size >= round_size(round) && voters_count_by_nodes(voters))
+			return true;
+	}
+	return false;
+}
+
 /* Its own voters may be those of a smaller cluster, so the present count decides. */
 static bool
-history_has_majority(const struct round *round, const struct hello *log)
+history_has_majority(const struct round *round, const struct hello *log, bool by_nodes)
 {
-	uint32_t count = 0;
+	struct voters backers;
 
+	backers.count = 0;
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		count += hello_follows(round->hello[i], log)
-		    || hello_precedes(round->hello[i], log);
-	return 2 * count > round_size(round);
+		if (hello_follows(round->hello[i], log) || hello_precedes(round->hello[i], log))
+			voters_add(&backers, by_nodes ? round->hello[i]->nodeid : i, 0, 0);
+	return 2 * backers.count > round_size(round);
 }
 
 bool
 rivals_yield(const struct round *round, const struct verdict *verdict)
 {
+	const bool by_nodes = rivals_count_by_nodes(round, verdict->rules);
+
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (!hello_fits(round->hello[i], verdict->source, true)
-		    && history_has_majority(round, round->hello[i]))
+		    && history_has_majority(round, round->hello[i], by_nodes))
 			return false;
-	return history_has_majority(round, verdict->elected);
+	return history_has_majority(round, verdict->elected, by_nodes);
 }
 
 /* The log of each side tells of the loss, because the program of a rival may end. */

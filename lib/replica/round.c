@@ -22,8 +22,10 @@
 const struct rules editions[] = {
 	[EDITION_FIRST] = { 0 },
 	[EDITION_MODERN] = { HELLO_MODERN, .quorums = true, .wishes = true },
-	[EDITION_NEWEST] = { HELLO_MODERN | HELLO_LINEAGE, .quorums = true, .wishes = true,
+	[EDITION_LINEAGE] = { HELLO_MODERN | HELLO_LINEAGE, .quorums = true, .wishes = true,
 	    .rivals = true },
+	[EDITION_NEWEST] = { HELLO_MODERN | HELLO_LINEAGE | HELLO_NODES, .quorums = true,
+	    .wishes = true, .rivals = true, .nodes = true },
 };
 
 const struct rules *
@@ -70,7 +72,8 @@ round_end(struct round *round)
 		free(round->hello[--round->hello_count]);
 	while (round->preface_count > 0)
 		free(round->preface[--round->preface_count]);
-	round->open = round->refused = round->hello_due = round->close_due = false;
+	round->open = round->refused = round->hello_due = false;
+	round->close_due = NULL;
 	round->close_ns = NEVER;
 }
 
@@ -95,6 +98,8 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	round->open_ns = now_ns;
 	if (round->late_ns == 0 || now_ns >= round->late_ns + SLOW_MEMORY_NS)
 		round->patience_ns = ROUND_PATIENCE_NS;
+	if (now_ns < round->transfer_ns)
+		round->patience_ns = most(round->patience_ns, 4 * pace_delay_ns(core));
 	if (core->backup_ns == NEVER)
 		snapshot_drop(core, &core->backup);
 	/* A command has come since the operator has seen an empty log. */
@@ -151,16 +156,75 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 	return true;
 }
 
+/* By older rules weighted voters stay masked, so the verdict is the one that older replicas get. */
+static bool
+round_decide(struct core *core, const struct rules *rules, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		rules = rules_lower(rules, round->hello[i]->says.flags);
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		for (int set = NEW; set <= OLD; set++)
+			voters_mask(&round->hello[i]->electorate.set[set], !rules->nodes);
+	return election_decide(core, rules, verdict);
+}
+
+/* Until answers_restore(), the members that lack `flags` count as silent. */
 static void
-round_conclude(struct core *core, enum edition edition, uint64_t now_ns)
+answers_select(struct round *round, uint64_t flags, struct hello *all[])
+{
+	const uint32_t count = round->hello_count;
+
+	memcpy(all, round->hello, sizeof round->hello);
+	round->hello_count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		if ((all[i]->says.flags & flags) == flags)
+			round->hello[round->hello_count++] = all[i];
+	round->ignored_count = count - round->hello_count;
+}
+
+static void
+answers_restore(struct round *round, struct hello *const all[])
+{
+	memcpy(round->hello, all, sizeof round->hello);
+	round->hello_count += round->ignored_count;
+	round->ignored_count = 0;
+}
+
+/* Older members can join only when the others have ended the weighting among themselves. */
+static bool
+round_elects_weighted(struct core *core)
+{
+	struct hello *all[REPLICA_COUNT_MAX];
+	struct verdict verdict;
+	bool elects;
+
+	answers_select(&core->round, HELLO_NODES, all);
+	elects = round_decide(core, &editions[EDITION_NEWEST], &verdict) && !verdict.founds
+	    && electorate_is_weighted(&verdict.elected->electorate);
+	answers_restore(&core->round, all);
+	return elects;
+}
+
+/* Only the answers with `flags` count. */
+static void
+round_conclude(struct core *core, enum edition edition, uint64_t flags, uint64_t now_ns)
 {
 	struct round *round = &core->round;
+	struct hello *all[REPLICA_COUNT_MAX];
 	struct verdict verdict;
+	bool decided;
 
-	if (!election_decide(core, &editions[edition], &verdict))
+	answers_select(round, flags, all);
+	decided = round_decide(core, &editions[edition], &verdict);
+	if (decided) {
+		suspect_decide(core, &verdict, now_ns);
+		view_begin(core, &verdict, now_ns);
+	}
+	answers_restore(round, all);
+	if (!decided)
 		return;
-	suspect_decide(core, &verdict, now_ns);
-	view_begin(core, &verdict, now_ns);
 	round->patient &= round_count(round, HELLO_RIVAL) == 0;
 	round->prompt_count = round->hello_count < core->member_count ? round->hello_count : 0;
 	for (uint32_t i = 0; i < round->prompt_count; i++)
@@ -202,25 +266,31 @@ static void
 opening_deliver(struct core *core, const struct wire_head *head, uint64_t now_ns)
 {
 	const struct round *round = &core->round;
+	const bool is_newest_close = head->opener == WIRE_CLOSE_NODES;
 
-	if (head->ack == 0 && head->echo == 0) {
+	if (head->ack == 0 && head->echo == 0 && !is_newest_close) {
 		if (head->term > round->term)
 			round_open(core, head, now_ns);
 		return;
 	}
 	core->proposed = most(core->proposed, head->term);
-	if (round->open && head->ack == 0 && head->echo == round_name(round))
-		round_conclude(core, EDITION_NEWEST, now_ns);
-	else if (round->open && head->ack == round->term && head->echo == round->opener)
-		round_conclude(core, EDITION_MODERN, now_ns);
+	if (!round->open)
+		return;
+	if (is_newest_close && head->sender == round_name(round))
+		round_conclude(core, EDITION_NEWEST, HELLO_NODES, now_ns);
+	else if (head->ack == 0 && head->echo == round_name(round))
+		round_conclude(core, EDITION_LINEAGE, 0, now_ns);
+	else if (head->ack == round->term && head->echo == round->opener)
+		round_conclude(core, EDITION_MODERN, 0, now_ns);
 }
 
 /* An answer tells something also when it is late.  An older replica that answers such a ROUND needs
- * a real one. */
+ * a real one.  An interim view must settle first, and then asks for that itself. */
 static void
 member_notice(struct core *core, const struct wire_head *head, struct reader body)
 {
 	struct round *round = &core->round;
+	const bool is_interim = core->view.active && core->view.is_interim && !core->view.settled;
 	struct wire_hello says;
 
 	if (!wire_get(&body, &says, sizeof says))
@@ -229,7 +299,7 @@ member_notice(struct core *core, const struct wire_head *head, struct reader bod
 	round->rules = rules_lower(round->rules, says.flags);
 	if (!round->rules->wishes)
 		core->lowest_version = 0;
-	if ((says.flags & HELLO_LINEAGE) == 0)
+	if ((says.flags & HELLO_NODES) == 0 && !is_interim)
 		core->round_due |= head->term > round->term
 		    || (head->term == round->term && head->opener != round->opener);
 }
@@ -270,7 +340,7 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	else
 		round->close_ns = now_ns + round->patience_ns;
 	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
-		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST,
+		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST, 0,
 		    now_ns);
 	return true;
 }
@@ -314,13 +384,15 @@ round_review(struct core *core, uint64_t now_ns)
 	struct round *round = &core->round;
 	const bool complete = round->hello_count >= core->member_count;
 	struct verdict verdict;
-	const bool decided = election_decide(core, round->rules, &verdict);
+	const bool is_weighted = !round->rules->nodes && round_elects_weighted(core);
+	const bool is_agreed = round_decide(core, round->rules, &verdict);
+	const bool decided = is_agreed || is_weighted;
 
 	round->close_ns = round->open_ns + RIVAL_PATIENCE_NS;
 	if ((verdict.contested || round->patient) && !complete && now_ns < round->close_ns)
 		return;
 	round->close_ns = NEVER;
-	round->close_due = decided;
+	round->close_due = is_agreed ? round->rules : decided ? &editions[EDITION_NEWEST] : NULL;
 	round->refused = !decided && complete;
 	if (!decided)
 		status_explain(core, &verdict);
@@ -359,6 +431,27 @@ opening_write(struct core *core, struct wire_head *head, uint8_t *at)
 	return at;
 }
 
+static uint8_t *
+close_write(struct core *core, struct wire_head *head, uint8_t *at)
+{
+	struct round *round = &core->round;
+	const struct rules *rules = round->close_due;
+
+	round->close_due = NULL;
+	head->type = WIRE_CLOSE;
+	if (rules == &editions[EDITION_FIRST])
+		return at;
+	at = opening_write(core, head, at);
+	if (rules->nodes) {
+		head->opener = WIRE_CLOSE_NODES;
+		head->sender = round_name(round);
+	} else {
+		head->ack = rules->rivals ? 0 : round->term;
+		head->echo = rules->rivals ? round_name(round) : round->opener;
+	}
+	return at;
+}
+
 uint8_t *
 round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
@@ -377,13 +470,5 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 		return round->hello_due ? annex_write(core, preface_write(core, at), now_ns)
 		    : hello_write(core, at, now_ns);
 	}
-	if (!round->close_due)
-		return NULL;
-	round->close_due = false;
-	head->type = WIRE_CLOSE;
-	if (round->rules == &editions[EDITION_FIRST])
-		return at;
-	head->ack = round->rules->rivals ? 0 : round->term;
-	head->echo = round->rules->rivals ? round_name(round) : round->opener;
-	return opening_write(core, head, at);
+	return round->close_due != NULL ? close_write(core, head, at) : NULL;
 }

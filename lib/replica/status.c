@@ -73,7 +73,7 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
 		if (round_hello(round, v->id) == NULL
 		    && !(elected && node_has_answered(round, v->nodeid))) {
-			missing_add(missing, v->nodeid);
+			missing_add(missing, v->nodeid & ~VOTER_MASKED);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
 			    && !node_has_answered(round, v->nodeid)
 			    && node_is_listed(core, v->nodeid);
@@ -104,7 +104,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		    ? " Start the other replicas, or bring their nodes back." : "";
 	if (verdict->lacks == LACKS_DIRECTORY)
 		return " Start the others, or use corosync-replicatool salvage or restore.";
-	if (verdict->lacks == LACKS_STATE)
+	if (verdict->lacks == LACKS_HISTORY)
+		return " Start the others, or use corosync-replicatool restore or restart.";
+	if (verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_RECORD)
 		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
 		return "";
@@ -164,6 +166,10 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 		    "of the cluster.",
 		[LACKS_STATE] = "An earlier state is LOST. The replicas wait for their "
 		    "directories.",
+		[LACKS_RECORD] = "A state may be lost: a daemon has recorded too many names. See "
+		    "corosync-replicatool forget.",
+		[LACKS_HISTORY] = "This node has had another history, so the state here may be "
+		    "outdated.",
 	};
 	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
 	struct missing missing = { 0 };
@@ -189,6 +195,8 @@ status_explain(struct core *core, const struct verdict *verdict)
 	core->awaits_choice = verdict->lacks == LACKS_CHOICE;
 	core->awaits_lost = verdict->lacks == LACKS_STATE || (verdict->lacks == LACKS_DIRECTORY
 	    && core->round.hello_count >= round_size(&core->round));
+	core->wait_alarms = core->awaits_choice || core->awaits_lost
+	    || verdict->lacks == LACKS_RECORD || verdict->lacks == LACKS_HISTORY;
 	if (core->awaits_choice)
 		choice_explain(text, &core->round, verdict->best);
 	else if (verdict->lacks == LACKS_VOTERS && round_count(&core->round, HELLO_COPY) > 0)
@@ -335,8 +343,7 @@ state_find(struct core *core, uint64_t now_ns)
 		core->ready_ns = heard_ns + core->lease.length_ns;
 	if (now_ns < core->ready_ns)
 		return ready_explain(core);
-	return (struct why) { REPLICA_WAITING, core->why_waiting, 0,
-	    core->awaits_choice || core->awaits_lost };
+	return (struct why) { REPLICA_WAITING, core->why_waiting, 0, core->wait_alarms };
 }
 
 bool

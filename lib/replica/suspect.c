@@ -94,9 +94,9 @@ majority_records(const struct round *round, const struct verdict *verdict,
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		count += hello_records(round->hello[i], recorded)
-		    && hello_is_among(round->hello[i], voters)
-		    && (!synced || election_is_synced(verdict, round->hello[i]));
+		if (hello_records(round->hello[i], recorded)
+		    && (!synced || election_is_synced(verdict, round->hello[i])))
+			count += voters_weight_of(voters, round->hello[i]->id);
 	return voters_are_majority(voters, count);
 }
 

@@ -26,18 +26,23 @@ view_end(struct core *core, uint64_t now_ns)
 uint32_t
 voters_adopted(const struct voters *voters)
 {
-	uint32_t count = 0;
+	uint32_t weight = 0;
 
 	for (uint32_t i = 0; i < voters->count; i++)
-		count += voters->voter[i].seen[SEEN_ACK] != 0;
-	return count;
+		if (voters->voter[i].seen[SEEN_ACK] != 0)
+			weight += voter_weight(voters, &voters->voter[i]);
+	return weight;
 }
 
 static bool
 quorum_has_adopted(const struct voters *voters, const struct rules *rules)
 {
+	bool has_adopted[REPLICA_COUNT_MAX] = { false };
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		has_adopted[i] = voters->voter[i].seen[SEEN_ACK] != 0;
 	return voters_are_quorum(voters, voters_adopted(voters),
-	    voters->voter[0].seen[SEEN_ACK] != 0, rules);
+	    voters_win_tie(voters, has_adopted), rules);
 }
 
 static bool
@@ -45,7 +50,7 @@ founders_have_adopted(const struct view *view)
 {
 	const struct voters *voters = &view->electorate.set[NEW];
 
-	return voters_adopted(voters) == voters->count || (view->rules->rivals
+	return voters_adopted(voters) == voters_total(voters) || (view->rules->rivals
 	    && view->lineage.restored != 0 && voters_are_majority(voters, voters_adopted(voters)));
 }
 
@@ -63,7 +68,8 @@ view_commit(struct core *core)
 		return;
 	/* A quorum of the old voters knows the new ones, so every later round finds these. */
 	core->disk.serial += set[OLD].count != 0;
-	set[OLD].count = core->electorate.set[OLD].count = 0;
+	voters_clear(&set[OLD]);
+	voters_clear(&core->electorate.set[OLD]);
 	if (view->electorate.founding) {
 		if (!founders_have_adopted(view))
 			return;
@@ -96,15 +102,25 @@ view_tick(struct core *core)
 		return;
 	if (own == NULL ? core->restoring == RESTORE_NONE
 	    : view->rules->wishes && (view->deferred || own->traits != hello_traits(core)
-	    || core->skip_untold
+	    || core->skip_untold || view->is_interim
 	    || (view->electorate.durable_from == 0 && voters_all_have(voters, TRAIT_DISK))))
 		view_ask_round(core);
+}
+
+static void
+node_history_set(struct core *core, uint64_t origin)
+{
+	if (!core->marks_history || core->node_history == (uint32_t) origin)
+		return;
+	core->node_history = (uint32_t) origin;
+	core->unmarked = true;
 }
 
 /* The log of this replica is now that of the view. */
 void
 view_adopt(struct core *core)
 {
+	node_history_set(core, core->view.origin);
 	core->view.synced = true;
 	core->view.votes = voters_find(&core->view.electorate.set[NEW], core->settings.id) != NULL;
 	core->view.ack_ns = 0;
@@ -145,11 +161,60 @@ history_admits(struct core *core, const struct verdict *verdict, const struct he
 		core->is_rival = !verdict->replaces && !hello_fits(own, source, answered);
 	else
 		core->is_rival = !verdict->replaces && !history_may_change(core, verdict);
-	if (core->is_rival && asks_again)
+	if (core->is_rival && asks_again) {
 		core->round.again_ns = now_ns + pause_ns;
-	else if (core->is_rival)
+	} else if (core->is_rival) {
+		node_history_set(core, core->view.origin);
 		rival_stop(core, own, source);
+	}
 	return !core->is_rival;
+}
+
+static bool
+majority_has_answered(const struct voters *voters)
+{
+	uint32_t weight = 0;
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (voters->voter[i].answered)
+			weight += voter_weight(voters, &voters->voter[i]);
+	return voters_are_majority(voters, weight);
+}
+
+/* A restart or restore may have left out the last voters of a history.  So a node that has had
+ * another history since does not help them to a majority, unless an operator asks for that. */
+static bool
+node_admits(struct core *core, const struct verdict *verdict, uint64_t now_ns)
+{
+	const struct view *view = &core->view;
+	const bool is_newcomer = !verdict->founds && !view->counts_me
+	    && core->origin != view->origin;
+	const bool knows_other = core->marks_history && core->node_history != 0
+	    && core->node_history != (uint32_t) view->origin;
+
+	if (!is_newcomer || !knows_other || majority_has_answered(&view->electorate.set[NEW]))
+		return true;
+	if (round_count(&core->round, HELLO_RESTART) > 0) {
+		node_history_set(core, view->origin);
+		return true;
+	}
+	if (core->round.hello_count < core->member_count)
+		core->round.again_ns = now_ns + core->settings.lease_ns;
+	status_explain(core, &(struct verdict) { .lacks = LACKS_HISTORY });
+	return false;
+}
+
+/* Older members wait for the end of the weighting, or the last older voter has just gone. */
+static bool
+view_is_interim(const struct core *core, const struct verdict *verdict)
+{
+	const struct voters *last = &election_base(verdict)->electorate.set[NEW];
+	const struct voters *next = &core->view.electorate.set[NEW];
+
+	if (core->round.ignored_count > 0)
+		return true;
+	return !voters_all_have(last, TRAIT_BY_NODES) && voters_all_have(next, TRAIT_BY_NODES)
+	    && voters_node_count(next) < next->count;
 }
 
 static void
@@ -237,18 +302,21 @@ members_note(struct core *core, uint64_t now_ns)
 	struct view *view = &core->view;
 	struct voters *voters = &view->electorate.set[NEW];
 	uint64_t version = core->round.rules->wishes ? core->settings.version : 0;
-	uint32_t backer_count = 0, stayer_count = 0;
+	uint32_t backer_weight = 0, stayer_count = 0;
+	bool node_has_stayer = false;
 
 	for (uint32_t i = 0; i < voters->count; i++)
 		version = least(version, (uint32_t) voters->voter[i].traits);
 	for (uint32_t i = 0; i < core->round.hello_count; i++) {
 		const struct hello *hello = core->round.hello[i];
+		const bool stays = !hello_has(hello, HELLO_CLOSING)
+		    && hello_is_among(hello, voters);
 
 		version = least(version, (uint32_t) hello->preface.traits);
-		backer_count += (hello->preface.traits & TRAIT_DISK) != 0
-		    && !hello_has(hello, HELLO_STAND_IN) && hello_is_among(hello, voters);
-		stayer_count += !hello_has(hello, HELLO_CLOSING)
-		    && voters_find(voters, hello->id) != NULL;
+		if ((hello->preface.traits & TRAIT_DISK) != 0 && !hello_has(hello, HELLO_STAND_IN))
+			backer_weight += voters_weight_of(voters, hello->id);
+		stayer_count += stays;
+		node_has_stayer |= stays && hello->nodeid == core->status.nodeid;
 		if (hello->id == core->settings.id)
 			view->said = hello->says.flags;
 		else if (hello_has(hello, HELLO_CLOSING))
@@ -256,9 +324,10 @@ members_note(struct core *core, uint64_t now_ns)
 		else
 			view->newcomers |= voters_find(voters, hello->id) == NULL;
 	}
-	core->disk.is_backed = voters_are_majority(voters, backer_count);
+	core->disk.is_backed = voters_are_majority(voters, backer_weight);
 	view->closer_count = round_count(&core->round, HELLO_CLOSING);
-	view->stayer_count = stayer_count;
+	view->is_replaced = voters->weighted_nodes != 0 ? node_has_stayer
+	    : stayer_count >= voters->size;
 	core->lowest_version = (uint32_t) version;
 }
 
@@ -283,7 +352,9 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	view->deferred = !election_voters(round, verdict, &view->electorate);
 	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL
 	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
-	if (!history_admits(core, verdict, &own, now_ns))
+	view->is_interim = view_is_interim(core, verdict);
+	assert(view->rules->nodes || !electorate_is_weighted(&view->electorate));
+	if (!history_admits(core, verdict, &own, now_ns) || !node_admits(core, verdict, now_ns))
 		return;
 	if (synced && (source->length != core->log.end
 	    || (verdict->replaces && core->backup.data == NULL))) {

@@ -23,6 +23,8 @@
 #define WIRE_BARRIER		UINT64_MAX			/* as the length of an entry */
 #define WIRE_SUM_WORD		UINT64_C(0xd6e8feb86659fd93)	/* the factors of checksums */
 #define WIRE_SUM_STEP		UINT64_C(0x9e3779b97f4a7c15)
+/* A ROUND with this `opener` ends the round that its `sender` names. */
+#define WIRE_CLOSE_NODES	UINT64_C(0x016573636c706572)
 
 enum wire_type {
 	WIRE_ROUND = 1,		/* opens a round; with `ack` or `echo` it ends one */
@@ -63,6 +65,7 @@ enum {
 	HELLO_CHOSEN = 1 << 18,		/* its restart is for its own history, among rivals */
 	HELLO_RIVAL = 1 << 19,		/* it came late for a log that it does not fit */
 	HELLO_STAND_IN = 1 << 20,	/* its directory may be covered by a late volume */
+	HELLO_NODES = 1 << 21,		/* it knows weighted voters */
 };
 
 enum {
@@ -81,6 +84,7 @@ enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS };
 #define TRAIT_DISK	(UINT64_C(1) << 32)	/* the bits below it are the program's version */
 #define TRAIT_MODERN	(UINT64_C(1) << 33)
 #define TRAIT_SUSPECTS	(UINT64_C(1) << 34)	/* it knows recorded skips */
+#define TRAIT_BY_NODES	(UINT64_C(1) << 35)	/* it has HELLO_NODES and HELLO_EACH_NODE */
 
 /* Goes before a HELLO, which cannot grow.  The traits of the new voters and an annex follow. */
 struct wire_preface {
@@ -120,6 +124,10 @@ struct wire_hello {
 	uint64_t holder, holder_ns, others_ns;	/* what remains of its promises to leaders */
 	uint64_t size[2], voter_count[2];
 };
+
+/* Weighted voters have this bit in `nodeid`, and an inverted id.  Older replicas take them all for
+ * absent, and so never count them by their own rule. */
+#define VOTER_MASKED	(UINT64_C(1) << 32)
 
 struct wire_voter {
 	uint64_t id, nodeid;

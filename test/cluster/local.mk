@@ -68,6 +68,7 @@ cluster_tests += test/cluster/outdated_votes.test test/cluster/outdated_rejoin.t
 cluster_tests += test/cluster/outdated_yields.test
 cluster_tests += test/cluster/lease.test test/cluster/lease_boot.test test/cluster/lease_time.test
 cluster_tests += test/cluster/replica.test test/cluster/replica_faults.test
+cluster_tests += test/cluster/replica_nodes.test
 cluster_tests += test/cluster/replica_deploy.test test/cluster/replica_disk.test
 cluster_tests += test/cluster/replica_mistakes.test test/cluster/replica_health.test
 cluster_tests += test/cluster/replica_load.test

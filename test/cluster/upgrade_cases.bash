@@ -255,6 +255,73 @@ case_replicas()
 	heal
 }
 
+shared_start()		# W NODE VERSION [OPTION...]
+{
+	worker=$(program_of "$3" test/replica/worker) LD_LIBRARY_PATH=${tree[$3]}/.libs \
+	    worker_start "$1" "$2" -w 4 -p 3000 -t 1000 -m 1 -h "$work/history" "${@:4}"
+}
+
+counts_nodes() { says "\"by_nodes\": $1" 2 new corosync-replicatool status test --json; }
+
+case_doubled()
+{
+	local i judge
+	note "two replicas on one node"
+	rm -f "$work/history"
+	judge=$(program_of new test/replica/judge)
+	cluster_new 3
+	nodes_start old new new
+	for i in 1 2 3; do
+		shared_start "$i" "$i" new
+	done
+	ok "new replicas work at both daemons" workers_work 1 2 3
+	shared_start 4 1 new
+	ok "a node gets a second one" workers_work 1 2 3 4
+	ok_soon "they count by nodes" counts_nodes true
+	shared_start 5 2 old
+	ok "an old replica joins them" workers_work 1 2 3 4 5
+	ok_soon "then they count replicas" counts_nodes false
+	ok "the old library takes nobody for a stranger" workers_are 'stranger 0:' 5
+	workers_end 5
+	ok_soon "without it they count by nodes again" counts_nodes true
+	ok "all have adopted that" workers_work 1 2 3 4
+	partition 1 "2 3"
+	ok_soon "the node with two waits when it is cut off" workers_are 'No majority' 1 4
+	shared_start 5 1 old
+	ok_soon "also with an old replica as the third" workers_are 'No majority' 1 4 5
+	ok "the other nodes continue" workers_work 2 3
+	heal
+	ok "all work after the partition" workers_work 1 2 3 4 5
+	workers_end 1 2 3 4 5
+	ok "their history is linearizable" history_holds
+	rm "$work/history"
+	node_stop KILL 1 2 3
+}
+
+# A directory that was written while a node had two replicas goes back to the old library.
+case_doubled_disk()
+{
+	local i judge
+	note "two replicas with directories on one node"
+	rm -f "$work/history"
+	judge=$(program_of new test/replica/judge)
+	cluster_new 3
+	nodes_start new new new
+	for i in 1 2 3 4; do
+		shared_start "$i" $(((i - 1) % 3 + 1)) new -d "$work/shared$i"
+	done
+	ok "four new replicas work" workers_work 1 2 3 4
+	for i in 2 1; do
+		workers_end "$i"
+		shared_start "$i" "$i" old -d "$work/shared$i"
+		ok "the old library opens directory $i" workers_work 1 2 3 4
+	done
+	workers_end 1 2 3 4
+	ok "their history is linearizable" history_holds
+	rm "$work/history"
+	node_stop KILL 1 2 3
+}
+
 # python_start I PACKAGE_DIRECTORY VERSION_OF_LIBRARIES KIND: adds 10 words, and then reads all.
 python_start()
 {

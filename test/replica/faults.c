@@ -8,12 +8,13 @@
 bool
 voters_survive(struct voters *voters, const struct process *victim)
 {
-	uint32_t count = 0;
+	uint32_t weight = 0;
 
 	EACH(p)
-		count += p != victim && p->alive && !closes(p)
-		    && voters_find(voters, p->core.settings.id) != NULL;
-	return voters->count == 0 || voters_are_majority(voters, count);
+		if (p != victim && p->alive && !closes(p))
+			weight += NEW_OR_RELEASED(voters_weight_of(voters, p->core.settings.id),
+			    voters_find(voters, p->core.settings.id) != NULL);
+	return voters->count == 0 || voters_are_majority(voters, weight);
 }
 
 /* A replacement counts as lost until it has voted. */
@@ -78,6 +79,15 @@ network_split(uint64_t side_count)
 	network_set(sides);
 }
 
+void
+node_isolate(const struct process *p)
+{
+	uint32_t sides[PROCESSES_MAX] = { 0 };
+
+	sides[p->node] = 1;
+	network_set(sides);
+}
+
 /* True at the moment when the first replica begins a view with other voters. */
 bool
 voters_have_changed(void)
@@ -97,16 +107,6 @@ voters_have_changed(void)
 	return run.voters != before;
 }
 
-/* The program no longer acts as the leader. */
-static void
-lead_give_up(struct process *p)
-{
-	for (struct fact *fact = facts; fact < facts + run.fact_count; fact++)
-		if (fact->kind == FACT_LEAD && fact->command.id == p->id >> 32)
-			fact->end_ns = least(fact->end_ns, run.now_ns);
-	p->wake_ns = 0;
-}
-
 static void
 program_fault_make(struct process *p)
 {
@@ -115,12 +115,12 @@ program_fault_make(struct process *p)
 	if (kind == 0) {
 		p->core.check.next_ns = 0;
 	} else if (kind == 1) {
-		lead_give_up(p);
 		core_resign(&p->core);
+		lead_give_up(p, true);
 	} else if (run.closes && process_may_close(p)) {
 		trace(p, "The program closes.");
-		lead_give_up(p);
 		core_close(&p->core, NEVER, clock_of(p));
+		lead_give_up(p, run.number % 2 == 0);
 		p->core.close.hurry_ns = clock_of(p) + some_time_ns() - run.now_ns;
 	}
 }

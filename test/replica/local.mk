@@ -3,7 +3,7 @@ check_PROGRAMS += test/replica/sim test/replica/judge test/replica/worker
 check_LTLIBRARIES += libreplicasim.la
 libreplicasim_la_SOURCES = test/replica/faults.c test/replica/group.c test/replica/process.c \
 	test/replica/sim.h test/replica/simdisk.c test/replica/simdisk.h test/support/tally.c \
-	test/support/tally.h
+	test/support/tally.h test/replica/trials.c
 test_replica_sim_SOURCES = test/replica/sim.c test/replica/history.c test/replica/history.h
 test_replica_sim_SOURCES += test/replica/overload.c
 test_replica_sim_LDADD = libreplicasim.la libreplicaparts.la

@@ -47,10 +47,6 @@ static size_t ordered_count;
 
 /* The histories that a mistake has brought into the cluster. */
 static struct set imported;
-/* The histories that an order has declared lost, while a quorum of their voters ran elsewhere. */
-static struct set left_out;
-static uint64_t left_out_ns[SET_MAX];	/* when the first such order took effect */
-static bool has_known_loss;
 
 /* --- causes -------------------------------------------------------------------------------- */
 
@@ -120,35 +116,19 @@ round_observe(const struct process *p)
 	}
 }
 
-/* Voters that have closed give up their votes, so the quorum can be a single replica. */
+/* A restart that finds an elected log begins no history.  It takes effect when it lets in a replica
+ * whose node has had another history. */
 static void
-left_out_note(const struct process *orderer)
+admission_observe(const struct process *p)
 {
-	EACH(p) {
-		struct voters *voters = &p->core.electorate.set[NEW];
-		uint32_t count = 0;
+	const struct core *core = &p->core;
+	const uint32_t recorded = run.node_history[p->node];
+	struct order *order = order_find(round_origin(&core->round));
+	const bool is_admitted = core->view.active && !core->view.synced
+	    && NEW_OR_RELEASED(core->node_history, recorded) != recorded;
 
-		if (!p->alive || p->core.origin == 0 || p->core.origin == orderer->core.origin)
-			continue;
-		EACH(q)
-			count += q->alive && q->ring != orderer->ring
-			    && q->core.origin == p->core.origin
-			    && voters_find(voters, q->core.settings.id) != NULL;
-		if (2 * count <= voters->count || set_has(&left_out, p->core.origin))
-			continue;
-		set_add(&left_out, p->core.origin);
-		left_out_ns[left_out.count - 1] = run.now_ns;
-	}
-}
-
-/* NEVER: no order has left this history out. */
-static uint64_t
-left_out_time(uint64_t origin)
-{
-	for (size_t i = 0; i < left_out.count; i++)
-		if (left_out.origin[i] == origin)
-			return left_out_ns[i];
-	return NEVER;
+	if (order != NULL && is_admitted)
+		order->has_begun = true;
 }
 
 void
@@ -163,11 +143,10 @@ losses_observe(const struct process *p)
 		return;
 	if (core->round.open)
 		round_observe(p);
+	admission_observe(p);
 	order = order_find(core->origin);
-	if (order == NULL || p->alone || order->has_begun)
-		return;
-	order->has_begun = true;
-	left_out_note(p);
+	if (order != NULL && !p->alone)
+		order->has_begun = true;
 }
 
 /* --- exemptions ---------------------------------------------------------------------------- */
@@ -185,8 +164,6 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 {
 	const bool is_imported = set_has(&imported, heir->origin)
 	    || set_has(&imported, heir->replaced);
-	const bool precedes_order = set_has(&left_out, heir->origin)
-	    && lost->fact.end_ns < left_out_time(heir->origin);
 	uint32_t lacking_count = 0, empty_count = 0, foreign_count = 0;
 	bool has_forgotten = false;
 
@@ -214,9 +191,6 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 	/* A history from elsewhere can admit the empty replicas, and then has the majority. */
 	if (is_imported && is_majority(foreign_count))
 		return EXCUSED("a majority is empty, or has brought another history");
-	/* So can the last voters of a history that an order has left out. */
-	if (precedes_order && is_majority(empty_count))
-		return EXCUSED("an order has left out the last voters, and a majority is empty");
 	return false;
 }
 
@@ -282,50 +256,7 @@ loss_is_excused(const struct acknowledgement *lost, const struct acknowledgement
 	return false;
 }
 
-/* --- the known bug ------------------------------------------------------------------------- */
-
-static bool
-census_outnumbers(const struct census *census, const struct acknowledgement *lost)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < census->count; i++)
-		count += census->holding[i].origin != lost->origin
-		    && !precedes(lost->fact.object, census->holding[i].state);
-	return is_majority(count);
-}
-
-/* The voters that an order has left out form a majority with replicas that have started empty, and
- * their history displaces the requests since that order. */
-static bool
-loss_is_known(const struct acknowledgement *lost, const struct acknowledgement *heir)
-{
-	const uint64_t begin_ns = lost->fact.command.begin_ns;
-	const bool follows_order = lost->fact.end_ns >= left_out_time(heir->origin);
-
-	if (!follows_order || lost->origin == heir->origin)
-		return false;
-	for (size_t i = census_count; i > 0 && censuses[i - 1].at_ns >= begin_ns; i--)
-		if (census_outnumbers(&censuses[i - 1], lost))
-			return true;
-	return false;
-}
-
-static bool
-loss_is_excused_or_known(const struct acknowledgement *lost, const struct acknowledgement *heir)
-{
-	return loss_is_excused(lost, heir) || loss_is_known(lost, heir);
-}
-
-bool
-losses_have_known_bug(void)
-{
-	return has_known_loss;
-}
-
 /* --- checks -------------------------------------------------------------------------------- */
-
-typedef bool loss_test(const struct acknowledgement *lost, const struct acknowledgement *heir);
 
 /* `heir` has the first `shared` commands of the ledger.  If it has no others, it contradicts only
  * the requests that had ended before it began. */
@@ -340,7 +271,7 @@ is_lost(const struct acknowledgement *earlier, const struct acknowledgement *hei
 
 /* Takes the requests that `heir` contradicts out of the ledger.  False: one has no cause. */
 static bool
-ledger_cut(const struct acknowledgement *heir, loss_test *has_cause)
+ledger_cut(const struct acknowledgement *heir)
 {
 	const uint64_t shared = shared_length(newest.fact.object, heir->fact.object);
 	size_t first = ledger_count, kept;
@@ -348,7 +279,7 @@ ledger_cut(const struct acknowledgement *heir, loss_test *has_cause)
 	for (size_t i = ledger_count; i > 0; i--) {
 		if (!is_lost(&ledger[i - 1], heir, shared))
 			continue;
-		if (!has_cause(&ledger[i - 1], heir))
+		if (!loss_is_excused(&ledger[i - 1], heir))
 			return false;
 		first = i - 1;
 	}
@@ -367,13 +298,14 @@ ledger_cut(const struct acknowledgement *heir, loss_test *has_cause)
 
 /* False: a request would be lost without a cause, and the ledger is unchanged. */
 static bool
-ledger_accept(const struct acknowledgement *next, loss_test *has_cause)
+ledger_accept(const struct acknowledgement *next)
 {
 	const bool goes_on = precedes(newest.fact.object, next->fact.object);
 
 	/* A slow program may report a request of the history that has lost. */
-	if (!goes_on && !ledger_cut(next, has_cause))
-		return !precedes(next->fact.object, newest.fact.object) && has_cause(next, &newest);
+	if (!goes_on && !ledger_cut(next))
+		return !precedes(next->fact.object, newest.fact.object)
+		    && loss_is_excused(next, &newest);
 	assert(ledger_count < LEDGER_MAX);
 	ledger[ledger_count++] = *next;
 	if (next->fact.object.place >= newest.fact.object.place)
@@ -381,7 +313,6 @@ ledger_accept(const struct acknowledgement *next, loss_test *has_cause)
 	return true;
 }
 
-/* The run continues after the known bug, so that this hides no other failure. */
 static void
 ledger_add(const struct core *core, const struct fact *fact)
 {
@@ -389,11 +320,7 @@ ledger_add(const struct core *core, const struct fact *fact)
 	    NEW_OR_RELEASED(core->lineage.restored != 0 ? core->lineage.replaced : 0, 0) };
 
 	CHECKED("an acknowledged request stays");
-	if (ledger_accept(next, loss_is_excused))
-		return;
-	if (ledger_accept(next, loss_is_excused_or_known))
-		has_known_loss = true;
-	else
+	if (!ledger_accept(next))
 		run.failure = "loss: an acknowledged command is gone";
 }
 
@@ -425,7 +352,7 @@ losses_episode_begin(const struct process *p)
 
 	if (run.failure == NULL)
 		ledger_add(&p->core, &agreed);
-	census_count = ordered_count = imported.count = left_out.count = 0;
+	census_count = ordered_count = imported.count = 0;
 }
 
 const char *
@@ -444,8 +371,7 @@ losses_history_check(void)
 void
 losses_reset(void)
 {
-	has_known_loss = false;
 	ledger_count = refusal_count = census_count = 0;
-	ordered_count = imported.count = left_out.count = 0;
+	ordered_count = imported.count = 0;
 	newest = (struct acknowledgement) { 0 };
 }

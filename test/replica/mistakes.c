@@ -175,6 +175,7 @@ newcomer(struct process *p)
 	directory_empty(p, "The machine is installed anew, and runs alone.");
 	p->alone = true;
 	p->is_marked = false;
+	run.node_history[p->node] = 0;
 	network_set(run.sides);
 }
 
@@ -538,6 +539,26 @@ episode_end(void)
 	episode_begin(processes);
 }
 
+#ifdef WIRE_RUNS
+/* Three of 13 seeds end with a trial, so that it meets whatever the mistakes have left behind. */
+static void
+trial_run(uint64_t seed)
+{
+	static const struct promise trials[] = {
+		{ "deployment", deployment_trial, false }, { "thin-link", thin_link_trial, false },
+		{ "idle-hang", idle_hang_trial, false },
+	};
+
+	for (size_t i = 0; i < sizeof trials / sizeof trials[0]; i++) {
+		const bool is_chosen = only != NULL ? strcmp(only, trials[i].name) == 0
+		    : seed % 13 == i;
+
+		if (is_chosen && run.count >= 3 && run.failure == NULL)
+			trials[i].run();
+	}
+}
+#endif
+
 const char *
 seed_run(const char *name, uint64_t seed, bool tracing)
 {
@@ -547,7 +568,7 @@ seed_run(const char *name, uint64_t seed, bool tracing)
 	only = name;
 	tally_run_begin();
 	run = (struct run) { .random = seed << 20, .watcher = &watcher, .step_ns = STEP_NS,
-	    .tracing = tracing };
+	    .tracing = tracing, .each_node = true };
 	run.process_count = run.count = script != NULL ? SCRIPT_REPLICAS : counts[below(8)];
 	run.durable = script != NULL ? script->durable : below(4) != 0;
 	run.kind = run.durable ? ON_DISK : IN_MEMORY;
@@ -575,6 +596,7 @@ seed_run(const char *name, uint64_t seed, bool tracing)
 			episode_run();
 		episode_end();
 	}
+	NEW_OR_RELEASED(trial_run(seed), (void) 0);
 	if (run.failure == NULL)
 		run.failure = losses_history_check();
 	EACH(p) {

@@ -83,8 +83,6 @@ void losses_observe(const struct process *p);
 void losses_outcome(const struct process *p, const struct fact *fact);
 /* Returns the violated rule, or NULL. */
 const char *losses_history_check(void);
-/* Whether this run has lost requests by the bug that test/KNOWN-FAILURES.md lists. */
-bool losses_have_known_bug(void);
 
 /* orders.c: the tool runs on the node of `at`.  False: it has refused, or found no replica. */
 const struct group *survey(const struct process *at);

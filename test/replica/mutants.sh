@@ -22,10 +22,10 @@ compile()		# SOURCE OBJECT
 	${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
 }
 
-# Sets `said` to the first failure, apart from the known bug of sweep.c.
+# Sets `said` to the first failure.
 is_found()		# PROGRAM RULE FIRST COUNT
 {
-	said=$("$1" "$3" "$4" 2>&1 | grep -Ev '^(ok |seed [0-9]+: old history:)' | head -n 1)
+	said=$("$1" "$3" "$4" 2>&1 | grep -v '^ok ' | head -n 1)
 	echo "$said" | grep -Eq "^(seed [0-9]+:|not ok [0-9 ]*-) ($2):"
 }
 
@@ -66,13 +66,13 @@ mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
 	ok "$2: ${said#not ok*- }" test "$status" = 0
 }
 
-for name in backlog \
+for name in backlog pace voters \
     answers check close core durable election fetch health hello journal lease lineage \
     load log mend offer requests rivals round skip status store suspect upkeep view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
-for name in sim/overload scenes/stage mistakes/scripts mistakes/sweep \
+for name in sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
@@ -82,7 +82,7 @@ for name in group refusals; do
 	compile "$top/tools/replicatool/$name.c" "$work/mistakes/tool_$name.o" || exit 1
 done
 cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/simdisk.o \
-    "$work"/sim/history.o "$work"/sim/tally.o "$work/mistakes"
+    "$work"/sim/history.o "$work"/sim/tally.o "$work"/sim/trials.o "$work/mistakes"
 for driver in sim mistakes; do
 	${CC:-cc} -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
 done
@@ -91,14 +91,14 @@ driver=scenes
 mutant - "a round does not wait for the replica with the backup" "a slow founder" round \
     'core->view.electorate.founding && core->view.lineage.restored != 0' 'false'
 mutant - "an empty voter always counts" "two histories" election \
-    'count -= empty_count;' ';'
+    'weight -= empty_weight;' ';'
 mutant - "rounds do not hand promises on" "promises" lease \
     'lease_inherit(core, says->holder, now_ns + says->holder_ns);
 		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);' ''
 mutant - "the start does not wait for an empty founder" "an empty founder" election \
     'electorate->founding |= verdict->founds;' ''
-mutant - "each half of the voters is a quorum" "halves" election \
-    '(with_first && ' '('
+mutant - "each half of the voters is a quorum" "halves" voters \
+    '(wins_tie && ' '('
 mutant - "a snapshot hides the failure of a command" "failed donors" requests \
     'core->offer.snapshot.failed = core->failed != 0;' ''
 mutant - "a late rival stops at once" "rivals" view \
@@ -130,6 +130,25 @@ mutant 1 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect 
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
 mutant 4 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
+REPLICA_MISTAKE=old-history
+mutant 1 "an empty replica ignores the history of its node" "loss" view \
+    '!is_newcomer || !knows_other' 'true'
+REPLICA_MISTAKE=old-history-chosen
+mutant 1 "a restart does not end the wait for another history" "progress" view \
+    'round_count(&core->round, HELLO_RESTART) > 0' 'false'
+REPLICA_MISTAKE=deployment
+mutant 1 "the majority is counted among processes" "nodes" election \
+    'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
+REPLICA_MISTAKE=thin-link
+mutant 1 "a transfer ignores its window" "transfer" offer \
+    ' || flight_bytes(asker) >= asker->pace.window' ''
+mutant 1 "the window of a transfer ignores the delay" "transfer" pace \
+    'pace->flight_bytes * target_ns / trip_ns' 'NEVER'
+mutant 1 "the window of a transfer does not grow" "transfer" pace \
+    'pace->flight_bytes * target_ns / trip_ns' '0'
+REPLICA_MISTAKE=idle-hang
+mutant 1 "an idle leader is not watched" "hang" health \
+    'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
 mutant 15 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
@@ -143,13 +162,14 @@ mutant 6 "a restart goes on from the first answer" "loss" election \
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
 mutant 33 "the end of one replica makes a restart necessary" "progress" election \
-    'return voters_are_quorum(voters, count, with_first, rules);' 'return count == voters->count;'
+    'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules)' \
+    'weight == voters_total(voters)'
 unset REPLICA_LOSES
 lost="one order|once|sender's order"
 mutant 36 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
-mutant 81 "half of the voters are a quorum" "$lost|one leader|terms|progress" election \
-    'return 2 * count > voters->count' 'return 2 * count >= voters->count'
+mutant 81 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
+    'return 2 * weight > voters_total' 'return 2 * weight >= voters_total'
 mutant 11 "a majority of empty replicas starts" "$lost" election \
     'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
 mutant 37 "a replica that returns keeps the commands that only it has" "$lost" fetch \
@@ -175,6 +195,18 @@ mutant 10 "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant 1 "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
+mutant 1 "a leader releases the others before changed()" "one leader" lease \
+    'if (lease->notice == NOTICE_NONE)' 'if (true)'
+export REPLICA_NODES=yes
+mutant 1 "an absent node loses its slot to a second replica" "nodes" election \
+    'has_room && is_absent &&' 'false &&'
+mutant 1 "half of the nodes win a tie" "nodes" voters \
+    'return 2 * nodes.count > voters->weighted_nodes;' 'return true;'
+REPLICA_KIND=1
+mutant 1 "an older replica blocks weighted voters" "progress" round \
+    '!round->rules->nodes && round_elects_weighted(core)' 'false'
+REPLICA_KIND=0
+unset REPLICA_NODES
 REPLICA_LARGE=yes
 mutant 2 "a late answer does not lengthen the next round" "rest|progress" round \
     'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
@@ -223,8 +255,7 @@ mutant 803 "the longest log wins, whatever its term" "$lost" rivals \
 mutant 11961 "a term is promised twice" "$lost|terms" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
 mutant 81 "the voters change without the old ones" "$lost|one leader|terms" election \
-    '	voters_copy(&electorate->set[OLD], last);
-	if (verdict->rules->quorums && next' '	if (verdict->rules->quorums && next'
+    '!verdict->founds || (election_is_swift' '(election_is_swift'
 mutant 10 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 mutant 368 "the first start does not wait for all nodes" "$lost|one leader|terms|progress" \

@@ -73,6 +73,12 @@ memory_resize(void *data, size_t bytes, size_t new_bytes)
 	return realloc(data, new_bytes);
 }
 
+static size_t
+state_bytes(void)
+{
+	return (STATE_COPIES + run.extra_copies) * sizeof(struct object);
+}
+
 /* Some programs write a part of their file again, or shorten it at the end. */
 static bool
 snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
@@ -81,7 +87,7 @@ snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
 		for (size_t at = 0; &p->core == core && at < len; at += sizeof p->snapshot)
 			memcpy((uint8_t *) data + at, &p->snapshot, sizeof p->snapshot);
 	((uint8_t *) data)[below(len)] ^= below(4) == 0;
-	return offset <= STATE_COPIES * sizeof(struct object) && below(2) == 0;
+	return offset <= state_bytes() && below(2) == 0;
 }
 
 bool
@@ -98,7 +104,7 @@ old_one_may_start(void)
 		const struct voters *voters = &p->core.electorate.set[NEW];
 
 		if (p->alive && (closes(p)
-		    || (p->core.origin != 0 && !voters_are_majority(voters, voters->count))))
+		    || (p->core.origin != 0 && 2 * voters->count <= voters->size)))
 			return false;
 	}
 	return true;
@@ -121,7 +127,7 @@ directory_load(struct process *p, const struct core_settings *settings)
 	if (p->core.disk.damaged && !(p->was_damaged && EXCUSED("damage has been injected")))
 		run.failure = "damage: a power failure has damaged a directory";
 	p->store.compact_bytes = 2000u << below(5);
-	p->store.piece_bytes = 256u << below(4);
+	p->store.piece_bytes = (size_t) most(256u << below(4), run.piece_bytes);
 	p->writing = DISK_IDLE;
 }
 
@@ -133,7 +139,8 @@ process_start(struct process *p)
 	    || (run.kind == TO_DISK && (p->id != 0 || below(2) == 0));
 	struct core_settings settings = { .id = 1 + below(NEVER),
 	    .lease_ns = run.is_large ? LARGE_LEASE_NS : LEASE_NS,
-	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0, .piece_bytes = 256u << below(5),
+	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0,
+	    .piece_bytes = (size_t) most(256u << below(5), run.piece_bytes),
 	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
 	    .durable = on_disk, .digests = !old && run.watcher == NULL,
 	    .snapshot_resize = memory_resize, .snapshot_peek = snapshot_peek,
@@ -143,11 +150,13 @@ process_start(struct process *p)
 	core_init(&p->core, &settings);
 	p->old = old;
 	p->lacks_lineage = old || (run.kind == WITH_OLD && below(3) == 0);
+	p->lacks_nodes = p->lacks_lineage || (run.downgrades && below(4) == 0);
 	p->on_disk = on_disk;
 	if (on_disk)
 		directory_load(p, &settings);
 	p->alive = true;
-	p->has_voted = p->in_job = p->making = false;
+	p->has_voted = p->in_job = p->making = p->steps_down = false;
+	p->lead = LEAD_NONE;
 	p->paused_ns = p->slow_ns = p->led_ns = p->acknowledged = p->open_count = 0;
 	p->offset_ns = below(1000000 * MS_NS);
 	p->rate = 995 + below(11);
@@ -234,6 +243,48 @@ founders_check(struct process *p)
 	}
 }
 
+/* The sender's node has the command, even if its log has grown only in this step. */
+static void
+nodes_check(const struct process *p)
+{
+	uint32_t count = 0;
+
+	CHECKED("an acknowledged command has reached a majority of the nodes");
+	for (uint32_t node = 0; node < run.count; node++)
+		count += node == p->node || run.node_logged[node] >= p->core.applied;
+	if (2 * count <= run.count)
+		run.failure = "nodes: a minority of the nodes acknowledges a command";
+}
+
+static void
+lead_end(struct process *p)
+{
+	for (struct fact *fact = facts; fact < facts + run.fact_count && p->steps_down; fact++)
+		if (fact->kind == FACT_LEAD && fact->command.id == p->id >> 32)
+			fact->end_ns = least(fact->end_ns, run.now_ns);
+	p->lead = LEAD_NONE;
+	p->steps_down = false;
+}
+
+void
+lead_give_up(struct process *p, bool waits)
+{
+	p->steps_down = true;
+	if (!waits)
+		NEW_OR_RELEASED(core_notice_waive(&p->core), (void) 0);
+	if (!waits || p->lead == LEAD_NONE)
+		lead_end(p);
+	p->wake_ns = 0;
+}
+
+static void
+job_end(struct process *p)
+{
+	if (p->job.kind == JOB_CHANGED && p->lead == LEAD_ENDING)
+		lead_end(p);
+	core_job_end(&p->core, &p->job, job_fails(p));
+}
+
 static void
 job_begin(struct process *p)
 {
@@ -252,9 +303,12 @@ job_begin(struct process *p)
 		    : below(2) == 0 ? some_time_ns() : 0;
 		NEW_OR_RELEASED(p->core.offer.in_callback = p->snapshot_ns != 0, (void) 0);
 	} else if (job->kind == JOB_RESTORE) {
+		const bool is_whole = job->len == STATE_COPIES * sizeof p->object
+		    || job->len == state_bytes();
+
 		memcpy(&p->object, job->data, sizeof p->object);
 		CHECKED("the pieces of a snapshot belong together");
-		if (job->len != STATE_COPIES * sizeof p->object || memcmp(job->data,
+		if (!is_whole || memcmp(job->data,
 		    (const struct object *) job->data + 1, job->len - sizeof p->object) != 0)
 			run.failure = "snapshot: its pieces do not belong together";
 		restore_count++;
@@ -262,6 +316,8 @@ job_begin(struct process *p)
 		core_digest_made(&p->core, &p->object, sizeof p->object);
 	} else if (job->kind == JOB_CHANGED) {
 		trace(p, p->core.status.reason);
+		if (p->lead == LEAD_ACTIVE && p->core.status.leader_until_ns == 0)
+			p->lead = LEAD_ENDING;
 	}
 	if (run.watcher != NULL)
 		run.watcher->job(p, !job_fails(p));
@@ -270,6 +326,8 @@ job_begin(struct process *p)
 	p->open_count--;
 	if (job->outcome == REPLICA_APPLIED && run.watcher == NULL)
 		founders_check(p);
+	if (job->outcome == REPLICA_APPLIED && run.checks_nodes)
+		nodes_check(p);
 	run.founded |= job->outcome == REPLICA_APPLIED;
 	p->acknowledged += job->outcome == REPLICA_APPLIED;
 	fact_add(job->outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN
@@ -319,11 +377,11 @@ program_step(struct process *p)
 	bool busy = p->in_job;
 
 	if (p->making && run.now_ns >= p->made_ns) {
-		struct object *copies = memory_take(STATE_COPIES * sizeof *copies);
+		struct object *copies = memory_take(state_bytes());
 
-		for (int i = 0; i < STATE_COPIES; i++)
+		for (size_t i = 0; i < state_bytes() / sizeof *copies; i++)
 			copies[i] = p->snapshot;
-		core_snapshot_made(&p->core, copies, STATE_COPIES * sizeof *copies, clock_of(p));
+		core_snapshot_made(&p->core, copies, state_bytes(), clock_of(p));
 		NEW_OR_RELEASED(p->core.offer.in_callback = false, (void) 0);
 		p->making = false;
 		busy = true;
@@ -333,7 +391,7 @@ program_step(struct process *p)
 	if (p->in_job && job_is_slow(p))
 		NEW_OR_RELEASED(core_worked(&p->core, 1, p->apply_ns), (void) 0);
 	if (p->in_job)
-		core_job_end(&p->core, &p->job, job_fails(p));
+		job_end(p);
 	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
 		if (run.crashes != NULL && run.crashes(p)) {
 			process_end(p);
@@ -345,7 +403,7 @@ program_step(struct process *p)
 			p->slow_ns = run.now_ns + p->apply_ns;
 		if (job_is_slow(p) || (below(8) == 0 && !is_blocked(p)))
 			return true;
-		core_job_end(&p->core, &p->job, job_fails(p));
+		job_end(p);
 		if (is_blocked(p)) {
 			p->in_job = false;
 			return true;
@@ -392,10 +450,14 @@ process_observe(struct process *p)
 	struct core *core = &p->core;
 	const uint64_t until_ns = core->status.leader_until_ns;
 
-	if (until_ns != 0 && until_ns != p->led_ns)
+	if (until_ns != 0 && until_ns != p->led_ns) {
 		fact_add(FACT_LEAD, (struct command) { p->id >> 32, run.now_ns },
 		    real_time(p, until_ns), (struct object) { core->status.term, 0 });
+		p->lead = LEAD_ACTIVE;
+		p->steps_down = false;
+	}
 	p->led_ns = until_ns;
+	run.node_logged[p->node] = most(run.node_logged[p->node], core->log.end);
 	p->has_voted |= p->acknowledged > 0 && core->electorate.set[OLD].count == 0
 	    && voters_find(&core->electorate.set[NEW], core->settings.id) != NULL;
 	if (core->status.durable != 0 && !run.durable) {
@@ -427,9 +489,29 @@ message_deliver(struct process *p, const struct event *event)
 
 	memcpy(copy, event->data, event->len);
 	core_deliver(&p->core, processes[event->sender].node + 1, event->sender, copy,
-	    p->lacks_lineage ? message_make_old(copy, event->len, p->old) : event->len,
-	    clock_of(p));
+	    message_make_old(copy, event->len, p), clock_of(p));
 }
+
+#ifdef WIRE_RUNS
+static void
+history_read(struct process *p)
+{
+	core_node_history(&p->core, !p->lacks_nodes, run.node_history[p->node]);
+}
+
+/* The daemon takes a few steps for its disk.  A replica that stops has sent its request before. */
+static void
+history_record(struct process *p)
+{
+	const bool is_due = p->joined && p->core.unmarked && p->core.origin != 0;
+
+	if (!is_due || (run.now_ns / run.step_ns % 4 != 0 && !p->core.stopped))
+		return;
+	run.node_history[p->node] = p->core.node_history;
+	core_marked(&p->core);
+	p->wake_ns = 0;
+}
+#endif
 
 /* The protocol runs only when something has happened or when it has asked for that. */
 static void
@@ -444,8 +526,10 @@ process_step(struct process *p)
 		p->joined = true;
 		p->taken = run.number;
 		p->core.witness |= p->is_marked;
-		core_connected(&p->core, p->node + 1, p->alone ? 1
-		    : run.count, run.watcher != NULL);
+		NEW_OR_RELEASED(history_read(p), (void) 0);
+		/* Older libraries lack TRAIT_BY_NODES.  message_make_old() adds their flag. */
+		core_connected(&p->core, p->node + 1, p->alone ? 1 : run.count,
+		    run.each_node && !p->lacks_nodes);
 		ring_change(p->ring, run.now_ns);
 	}
 	if (!p->alive || run.now_ns < p->paused_ns)
@@ -462,12 +546,12 @@ process_step(struct process *p)
 			message_deliver(p, event);
 		core_cluster(&p->core, event->whole);
 	}
+	NEW_OR_RELEASED(history_record(p), (void) 0);
 	if ((!program_step(p) && !busy) || !p->alive)
 		return;
 	p->wake_ns = real_time(p, core_tick(&p->core, clock_of(p)));
 	while ((len = core_output(&p->core, arena + run.arena_used, clock_of(p))) > 0) {
-		if (p->lacks_lineage)
-			len = message_make_old(arena + run.arena_used, len, p->old);
+		len = message_make_old(arena + run.arena_used, len, p);
 		queue_add(&p->out, (struct event) { .sender = (uint32_t) (p - processes),
 		    .len = (uint32_t) len, .data = arena_take(len) });
 	}

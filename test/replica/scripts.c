@@ -11,15 +11,6 @@ static struct process *const first = &processes[0];
 static struct process *const second = &processes[1];
 static struct process *const third = &processes[2];
 
-static void
-node_isolate(const struct process *p)
-{
-	uint32_t sides[PROCESSES_MAX] = { 0 };
-
-	sides[p->node] = 1;
-	network_set(sides);
-}
-
 /* --- a skip without --force ---------------------------------------------------------------- */
 
 /* No compaction follows, so a program that starts again gets the command again. */
@@ -111,6 +102,20 @@ old_history(void)
 	program_end(second, "The program is restarted.");
 	node_isolate(first);
 	steps_run(2 * PHASE_STEPS);
+	require(strstr(second->core.status.reason, "another history") != NULL,
+	    "advice: the replica does not say why it waits");
+}
+
+/* The restored replicas are gone for good, so the operator goes on with the old state. */
+static void
+old_history_chosen(void)
+{
+	old_history();
+	program_end(first, "The last replica of the restored history ends.");
+	require(restart_order(second, false, false), "refusal: the old history cannot be chosen");
+	steps_run(PHASE_STEPS);
+	network_split(1);
+	require(replicas_recover(REPAIR_STEPS), "progress: the replicas wait after the restart");
 }
 
 const struct script *
@@ -121,6 +126,7 @@ script_find(const char *name)
 		{ "skip-rolled-back", skip_rolled_back, true },
 		{ "skip-partitioned", skip_partitioned, true },
 		{ "old-history", old_history, false },
+		{ "old-history-chosen", old_history_chosen, false },
 	};
 
 	for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)

@@ -19,6 +19,12 @@
  * In one of 16 seeds, or in all with REPLICA_SLOW, apply() is slow in some programs during the
  * faults, and the flood of overload.c follows.
  *
+ * In one of three seeds, or in all with REPLICA_NODES, the count is that of the nodes, and most
+ * of these have several replicas on a node.  In some of them programs start with the library of
+ * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Three of 13 seeds
+ * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 2).  REPLICA_FEW_VOTERS ends a
+ * seed with the hang that test/KNOWN-FAILURES.md lists.
+ *
  * Every 101st seed has 8 to 32 replicas.  REPLICA_LARGE (yes or no) chooses for all seeds.  Events
  * reach some up to 128 ms late.  All must get a vote, and then send no more than the leases need.
  */
@@ -33,6 +39,8 @@
 #define LARGE_EVERY	101		/* seeds; it is odd, so that all kinds occur */
 #define BEAT_NS		(LARGE_LEASE_NS / 4)
 #define REST_BEATS	12
+
+enum trial { TRIAL_DEPLOYMENT, TRIAL_THIN_LINK, TRIAL_IDLE_HANG, TRIAL_NONE };
 
 static uint64_t restart_count;
 
@@ -121,7 +129,10 @@ majority_starts(void)
 	EACH(p)
 		p->disk.calls_left = 0;
 	for (uint64_t i = 0, first = below(run.count); i < (run.count - 1) / 2; i++)
-		processes[(first + i) % run.count].back_ns = NEVER;
+		EACH(p)
+			if ((run.each_node ? p->node : (uint32_t) (p - processes))
+			    == (first + i) % run.count)
+				p->back_ns = NEVER;
 	return replicas_recover(REPAIR_STEPS);
 }
 
@@ -169,16 +180,51 @@ hang_name(void)
 		const struct voters *voters = &p->core.electorate.set[NEW];
 
 		has_old |= p->alive && p->old;
-		has_few_voters |= log_is_newest(p) && !voters_are_majority(voters, voters->count);
+		has_few_voters |= log_is_newest(p) && 2 * voters->count <= voters->size;
 	}
 	if (has_old && has_few_voters)
 		return "progress: a replica of the first release blocks the few remaining voters";
 	return "progress: the replicas do not work again";
 }
 
+/* All replicas but one close, and a replica of the first release joins that one. */
+static bool
+few_voters_recover(void)
+{
+	struct process *old = &processes[1];
+
+	for (struct process *p = old; p < processes + run.process_count; p++) {
+		core_close(&p->core, NEVER, clock_of(p));
+		lead_give_up(p, false);
+		for (int i = 0; i < REPAIR_STEPS && p->alive; i++)
+			step();
+		p->back_ns = NEVER;
+	}
+	old->back_ns = 0;
+	step();
+	old->old = old->lacks_lineage = old->lacks_nodes = true;
+	run.load = 8;
+	return replicas_recover(REPAIR_STEPS);
+}
+
+static void
+trial_run(enum trial trial)
+{
+	const bool has_one_per_node = run.each_node && run.process_count == run.count;
+
+	if (trial == TRIAL_NONE || run.count < 3 || !replicas_rest())
+		return;
+	if (trial == TRIAL_DEPLOYMENT && has_one_per_node)
+		deployment_trial();
+	else if (trial == TRIAL_THIN_LINK && run.extra_copies == 0)
+		thin_link_trial();
+	else if (trial == TRIAL_IDLE_HANG)
+		idle_hang_trial();
+}
+
 /* The restart may lose commands, so the history ends before it. */
 static const char *
-run_finish(bool floods)
+run_finish(bool floods, enum trial trial)
 {
 	bool works = replicas_recover(REPAIR_STEPS);
 	const char *violated = history_check(facts, run.fact_count);
@@ -207,6 +253,9 @@ run_finish(bool floods)
 		if (run.failure == NULL && !replicas_agree())
 			return "progress: a request stays open after a flood, or the states differ";
 	}
+	trial_run(trial);
+	if (getenv("REPLICA_FEW_VOTERS") != NULL && !few_voters_recover())
+		return hang_name();
 	if (run.is_large && (violated = rest_check()) != NULL)
 		return violated;
 	if (run.durable && !majority_starts() && run.failure == NULL)
@@ -231,14 +280,72 @@ large_draw(void)
 	run.load = 4 * run.process_count;
 }
 
+/* Each node gets a process, and the further ones go anywhere. */
+static void
+nodes_draw(bool has_spares)
+{
+	run.each_node = true;
+	run.process_count = run.count;
+	if (has_spares && !run.loses_majority && run.kind != TO_DISK)
+		run.process_count += 1 + (uint32_t) below(PROCESSES_FEW - run.count);
+	run.downgrades = (run.kind == WITH_OLD || run.kind == ON_DISK) && below(2) == 0;
+	run.checks_nodes = run.kind != WITH_OLD && !run.downgrades && !run.closes
+	    && !run.loses_majority;
+}
+
+static void
+processes_draw(bool shares_nodes, bool is_slow)
+{
+	EACH(p) {
+		const uint32_t index = (uint32_t) (p - processes);
+		const bool is_anywhere = run.each_node ? index >= run.count : shares_nodes;
+
+		p->node = is_anywhere ? (uint32_t) below(run.count) : index;
+		p->ring = 0;
+		p->lag_ns = run.is_large ? below(MS_NS << below(8)) : 0;
+		p->alive = p->joined = p->on_disk = p->was_damaged = p->knows_bad = false;
+		p->frozen_ns = p->wake_ns = p->disk_ns = p->id = 0;
+		p->birth = 1;
+		simdisk_init(&p->disk, below(NEVER));
+		p->back_ns = below(20 * MS_NS);
+		p->apply_ns = is_slow && below(2) == 0 ? MS_NS << below(6) : 0;
+	}
+}
+
+/* An older library cannot elect the log of weighted voters, so directories get the new one back. */
+static void
+faults_end(void)
+{
+	static const uint32_t whole[PROCESSES_MAX];
+
+	network_set(whole);
+	run.skips_late = run.downgrades = false;
+	run.byte_ns = 0;
+	EACH(p) {
+		p->disk.calls_left = 0;
+		p->apply_ns = 0;
+		if (p->alive && p->lacks_nodes && p->on_disk)
+			process_end(p);
+	}
+}
+
+static enum trial
+trial_choose(uint64_t seed)
+{
+	const char *name = getenv("REPLICA_TRIAL");
+
+	return (enum trial) least(name != NULL ? strtoull(name, NULL, 10) : seed % 13, TRIAL_NONE);
+}
+
 static const char *
 seed_run(uint64_t seed, bool tracing)
 {
 	const char *kind = getenv("REPLICA_KIND"), *large = getenv("REPLICA_LARGE");
 	static const uint32_t counts[] = { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5 };
-	static const uint32_t whole[PROCESSES_MAX];
 	const bool is_large = large != NULL ? large[0] == 'y' : seed % LARGE_EVERY == 0;
 	const bool is_slow = !is_large && (seed / 4 % 16 == 15 || getenv("REPLICA_SLOW") != NULL);
+	const enum trial trial = is_large || is_slow ? TRIAL_NONE : trial_choose(seed);
+	const bool each_node = seed % 3 == 2 || getenv("REPLICA_NODES") != NULL;
 	uint64_t fault_ns = 0;
 	const char *failure;
 	bool shares_nodes;
@@ -264,17 +371,13 @@ seed_run(uint64_t seed, bool tracing)
 		run.process_count += (uint32_t) below(PROCESSES_FEW - 2);
 	if (is_large)
 		large_draw();
-	EACH(p) {
-		p->node = (uint32_t) (shares_nodes ? below(run.count) : (uint64_t) (p - processes));
-		p->ring = 0;
-		p->lag_ns = run.is_large ? below(MS_NS << below(8)) : 0;
-		p->alive = p->joined = p->on_disk = p->was_damaged = false;
-		p->frozen_ns = p->wake_ns = p->disk_ns = p->id = 0;
-		p->birth = 1;
-		simdisk_init(&p->disk, below(NEVER));
-		p->back_ns = below(20 * MS_NS);
-		p->apply_ns = is_slow && below(2) == 0 ? MS_NS << below(6) : 0;
+	else if (each_node || trial == TRIAL_DEPLOYMENT)
+		nodes_draw(trial != TRIAL_DEPLOYMENT && !is_slow);
+	if (!is_large && !is_slow && seed % 11 == 7) {
+		run.extra_copies = (size_t) below(1000);
+		run.byte_ns = 100 + below(900);
 	}
+	processes_draw(shares_nodes, is_slow);
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
 		step();
 		if (voters_have_changed() && below(2) == 0)
@@ -284,13 +387,8 @@ seed_run(uint64_t seed, bool tracing)
 		fault_make();
 		fault_ns = below(2) == 0 ? some_time_ns() : run.now_ns + below(12 * MS_NS);
 	}
-	network_set(whole);
-	run.skips_late = false;
-	EACH(p) {
-		p->disk.calls_left = 0;
-		p->apply_ns = 0;
-	}
-	failure = run_finish(is_slow);
+	faults_end();
+	failure = run_finish(is_slow, trial);
 	EACH(p) {
 		if (p->alive)
 			process_end(p);

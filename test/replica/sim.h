@@ -51,7 +51,10 @@ struct process {
 	struct object object, snapshot;
 	struct job job;
 	struct core core;
-	bool old, lacks_lineage, on_disk, was_damaged;
+	bool old, lacks_lineage, lacks_nodes, on_disk, was_damaged;
+	/* The program acts as the leader until changed() has told it otherwise. */
+	enum { LEAD_NONE, LEAD_ACTIVE, LEAD_ENDING } lead;
+	bool steps_down;
 	bool alone;			/* its node is a cluster of its own */
 	bool is_marked;			/* its daemon knows that there has been a state */
 	bool knows_bad, disk_hangs;
@@ -78,6 +81,14 @@ struct run {
 	uint32_t sides[PROCESSES_MAX];
 	uint64_t step_ns;
 	bool waits_if_lost;
+	bool each_node;			/* the programs state no count */
+	bool checks_nodes;		/* and no fault leaves a node without a voter */
+	bool downgrades;		/* a program may start with the library of 0.4.0 */
+	uint32_t node_history[PROCESSES_MAX];	/* as the daemon of each node has recorded it */
+	uint64_t node_logged[PROCESSES_MAX];	/* the longest log that each node has had */
+	uint64_t byte_ns, link_free_ns;	/* all messages share one link; 0: it has no limit */
+	size_t piece_bytes;		/* of transfers and stores; 0: each process draws them */
+	size_t extra_copies;		/* of the object in a snapshot, beyond STATE_COPIES */
 	bool is_large;			/* many replicas, some of which are slow */
 	uint64_t random, now_ns, number, serial, delay_ns, term, voters;
 	uint32_t process_count, count, ring_serial, load;
@@ -109,9 +120,8 @@ void ring_change(uint32_t ring, uint64_t at_ns);
 void network_set(const uint32_t side_of_node[]);
 void daemon_send(struct process *p);
 void group_leave(struct process *p);
-/* Take out of a message what the first release with replicas does not know, or else the second one.
- * Returns the new length. */
-size_t message_make_old(uint8_t *message, size_t len, bool is_first);
+/* Takes out of a message what the release of this process does not know.  Returns its length. */
+size_t message_make_old(uint8_t *message, size_t len, const struct process *p);
 void trace(const struct process *p, const char *text);
 
 void *arena_take(size_t bytes);
@@ -120,6 +130,8 @@ bool closes(const struct process *p);
 bool is_blocked(const struct process *p);
 bool process_may_close(const struct process *p);
 void process_end(struct process *p);
+/* The program resigns or closes.  Unless it `waits` for changed(), it stops leading at once. */
+void lead_give_up(struct process *p, bool waits);
 void power_fail(struct process *p);
 void blackout(void);
 void request_submit(struct process *p, bool reads, uint64_t timeout_ns);
@@ -130,8 +142,14 @@ bool replicas_recover(int step_count);
 bool voters_survive(struct voters *voters, const struct process *victim);
 bool process_may_end(const struct process *victim);
 void network_split(uint64_t side_count);
+void node_isolate(const struct process *p);
 bool voters_have_changed(void);
 void fault_make(void);
 /* The replicas must be at rest, and all must be READY. */
 void overload_run(void);
+
+/* trials.c: all replicas must be READY voters of this release, and at least three. */
+void deployment_trial(void);
+void thin_link_trial(void);
+void idle_hang_trial(void);
 #endif

@@ -3,8 +3,8 @@
  *
  * The command line of the simulator with an operator.
  *
- *	mistakes		runs the fixed seeds, and expects the known bug in KNOWN_SEED
- *	mistakes FIRST COUNT	runs these seeds, and stops at the first failure but the known bug
+ *	mistakes		runs the fixed seeds
+ *	mistakes FIRST COUNT	runs these seeds, and stops at the first failure
  *	mistakes SEED		prints the mistakes, the faults and each change of a status
  *
  * REPLICA_MISTAKE names one mistake, episode or script for all seeds.  Without it, a sweep of 100
@@ -14,9 +14,6 @@
 
 #define FIXED_SEEDS	300
 #define SWEEP_SEEDS_MIN	100
-/* test/KNOWN-FAILURES.md lists this seed, so test/known.sh fails when it passes. */
-#define KNOWN_SEED	183
-#define KNOWN_TEXT	"old history: commands acknowledged after a restart or restore are lost"
 
 /* A sweep could miss the checks of these by chance, so it runs the first seeds of each. */
 static const struct rare_case {
@@ -25,7 +22,8 @@ static const struct rare_case {
 } rare_cases[] = {
 	{ "skip-unapplied", 2 }, { "skip-rolled-back", 2 }, { "skip-partitioned", 2 },
 	{ "crash", 12 }, { "restore", 3 }, { "disks", 3 }, { "donors", 3 }, { "compaction", 3 },
-	{ "rot", 3 },
+	{ "rot", 3 }, { "old-history", 2 }, { "old-history-chosen", 2 },
+	{ "deployment", 2 }, { "thin-link", 2 }, { "idle-hang", 2 },
 };
 
 /* process.c makes these only in a run without an operator. */
@@ -41,10 +39,9 @@ rare_case_passes(const struct rare_case *rare)
 	for (uint64_t seed = 1; seed <= rare->seed_count; seed++) {
 		const char *failure = seed_run(rare->name, seed, false);
 
-		if (failure == NULL && !losses_have_known_bug())
+		if (failure == NULL)
 			continue;
-		printf("seed %" PRIu64 ": %s (REPLICA_MISTAKE=%s)\n", seed,
-		    failure != NULL ? failure : KNOWN_TEXT, rare->name);
+		printf("seed %" PRIu64 ": %s (REPLICA_MISTAKE=%s)\n", seed, failure, rare->name);
 		return false;
 	}
 	return true;
@@ -66,21 +63,14 @@ main(int argc, char **argv)
 	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : FIXED_SEEDS;
 	const char *name = getenv("REPLICA_MISTAKE");
 	const bool is_sweep = name == NULL && count >= SWEEP_SEEDS_MIN;
-	bool has_failed = false;
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
 		const char *failure = seed_run(name, seed, argc == 2);
-		const bool is_expected = argc == 1 && name == NULL && seed == KNOWN_SEED;
 
 		if (failure != NULL) {
 			printf("seed %" PRIu64 ": %s\n", seed, failure);
 			return 1;
 		}
-		if (!losses_have_known_bug())
-			continue;
-		printf("seed %" PRIu64 ": " KNOWN_TEXT "%s\n", seed,
-		    is_expected ? " (expected)" : "");
-		has_failed |= !is_expected;
 	}
 	if (is_sweep && !sweep_finish())
 		return 1;
@@ -89,5 +79,5 @@ main(int argc, char **argv)
 	    "a state\n", count, totals[FACT_WRITE], mistake_count, order_count, skip_count,
 	    choice_count, hold_count);
 	tally_print(stdout);
-	return has_failed;
+	return 0;
 }

@@ -138,11 +138,11 @@ on_start(struct process *p)
 	const struct core *core = &p->core;
 	struct object state = { 0 };
 
-	states[p->node] = state;
+	states[p - processes] = state;
 	if (core->restore.data != NULL)
 		memcpy(&state, core->restore.data, sizeof state);
 	state = entries_apply(state, &core->log, core->log.base, core->commit);
-	known[p->node] = (struct knowledge) { state, core->origin };
+	known[p - processes] = (struct knowledge) { state, core->origin };
 	losses_start(p);
 }
 
@@ -150,7 +150,7 @@ on_start(struct process *p)
 static void
 change_check(const struct process *p)
 {
-	struct knowledge *own = &known[p->node];
+	struct knowledge *own = &known[p - processes];
 	const bool replaced = p->job.kind == JOB_RESTORE && p->core.origin != own->origin
 	    && (set_has(&dropped, own->origin)
 	    || (node_of(own->state.hash)->is_backup && !set_has(&serving, own->origin)));
@@ -197,8 +197,8 @@ on_job(struct process *p, bool works)
 	const bool applies = job->kind == JOB_APPLY && job->data != NULL;
 
 	if (applies)
-		node_of(state_after(states[p->node], job->data).hash)->was_applied |= works;
-	states[p->node] = p->object;
+		node_of(state_after(states[p - processes], job->data).hash)->was_applied |= works;
+	states[p - processes] = p->object;
 	if (applies || job->kind == JOB_RESTORE)
 		change_check(p);
 }
@@ -248,7 +248,7 @@ stop_check(const struct process *p)
 			run.failure = "fork: a replica differs";
 	} else if (core->origin == episode.origin && !yielding_is_excused(p)) {
 		run.failure = "majority: a history with a majority has yielded to one without";
-	} else if (!is_held(p) && known[p->node].state.place > 0 && !dropping_is_excused()) {
+	} else if (!is_held(p) && known[p - processes].state.place > 0 && !dropping_is_excused()) {
 		run.failure = "advice: a replica with commands of its own does not keep them";
 	}
 }
@@ -265,7 +265,7 @@ on_observe(struct process *p)
 	EACH(q)
 		if (q->alive && q->ring == p->ring && core->backup.data != NULL) {
 			set_add(&dropped, q->core.origin);
-			set_add(&dropped, known[q->node].origin);
+			set_add(&dropped, known[q - processes].origin);
 		}
 	if (!core->stopped)
 		return true;
@@ -304,7 +304,7 @@ episode_begin(const struct process *p)
 bool
 backup_is_whole(const struct process *p, struct object saved)
 {
-	return precedes(known[p->node].state, saved);
+	return precedes(known[p - processes].state, saved);
 }
 
 void

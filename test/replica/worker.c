@@ -19,6 +19,7 @@
  *			submitted, or the replica will `resign`
  *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, `hang`,
  *			`exit` or `_exit`
+ *	-W		the option wait_if_lost
  *	-S		SAM restarts the program
  *	-q		reports no progress, and sleeps until the library has a callback
  *	-x		is no replica, but sends something else to their group
@@ -391,7 +392,7 @@ main(int argc, char **argv)
 	struct replica_options options = { 0 };
 	int option;
 
-	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:Sq")) != -1) {
+	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:SWq")) != -1) {
 		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
 
 		switch (option) {
@@ -414,6 +415,7 @@ main(int argc, char **argv)
 		case 'f': failing = optarg; break;
 		case 'k': crash = optarg; break;
 		case 'S': supervised = true; break;
+		case 'W': options.wait_if_lost = 1; break;
 		case 'q': is_quiet = true; break;
 		case 'x': return stranger_run();
 		default: return 2;	/* tidy: open set: the result of getopt */

@@ -219,6 +219,14 @@ class Replicas(Case):
     def test_the_tool_decides_the_majority(self) -> None:
         self.assertRegex(self.verdict(group("RRR", majority=3), [1], count=3), "^refuse.*needs 3")
 
+    def test_two_replicas_of_a_node_count_once(self) -> None:
+        report = group("RRRR", majority=2, by_nodes=True)
+        replicas = report["groups"][0]["replicas"]
+        replicas[3]["node"] = 1
+        self.assertNotRegex(self.verdict(report, [1], count=3), "^refuse|^warn")
+        del replicas[2]
+        self.assertRegex(self.verdict(report, [2], count=3), "^refuse.*needs 2 nodes")
+
     def test_the_last_copy(self) -> None:
         for on_disk, is_bound, expected in ((False, True, "^refuse.*lose its state"),
                                             (False, False, "^warn"), (True, True, "^warn")):

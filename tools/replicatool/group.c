@@ -82,6 +82,23 @@ group_ready_count(const struct group *group)
 	return count;
 }
 
+size_t
+group_ready_nodes(const struct group *group, size_t counts[MEMBERS_MAX])
+{
+	const struct member *last = NULL;
+	size_t count = 0;
+
+	MEMBERS_FOREACH(member, group) {
+		if (!member_is_ready(member))
+			continue;
+		if (last == NULL || last->nodeid != member->nodeid)
+			counts[count++] = 0;
+		counts[count - 1]++;
+		last = member;
+	}
+	return count;
+}
+
 static int
 member_rank(const struct member *member)
 {

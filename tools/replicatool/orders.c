@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The commands wait, restart, failed and skip.
+ * The commands wait, forget, restart, failed and skip.
  */
 #include <pwd.h>
 #include <stdarg.h>
@@ -164,6 +164,24 @@ group_lags(const struct group *group)
 	return false;
 }
 
+static bool
+group_lacks_node(const struct group *group)
+{
+	size_t counts[MEMBERS_MAX];
+
+	return group_ready_nodes(group, counts) < group_highest(group, REPORT_NODES);
+}
+
+static const char *
+incomplete_explain(const struct group *group)
+{
+	const bool has_enough = group_ready_count(group) >= group_highest(group, REPORT_COUNT);
+
+	if (has_enough && group_lacks_node(group))
+		return "The time is over, and not every node has a READY replica.";
+	return "The time is over, and not all replicas are READY.";
+}
+
 /* The daemon may start or restart meanwhile. */
 void
 group_await(struct group *group, group_test *is_done, const struct member *asked)
@@ -178,7 +196,7 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 			    : group->count == 0 ? "The time is over, and no such replica runs."
 			    : !options.any && group_lags(group) ? "The time is over, and a replica "
 			    "lags behind a majority."
-			    : options.all ? "The time is over, and not all replicas are READY."
+			    : options.all ? incomplete_explain(group)
 			    : options.any ? "The time is over, and no replica is READY."
 			    : "The time is over, and this node has no READY replica.");
 		}
@@ -201,6 +219,8 @@ group_is_ready(const struct group *group, const struct member *unused)
 			return false;
 		count++;
 	}
+	if (options.all && group_lacks_node(group))
+		return false;
 	return count > 0 && (!options.all || count >= group_highest(group, REPORT_COUNT));
 }
 
@@ -209,6 +229,38 @@ wait_run(struct group *group, const char *unused)
 {
 	(void) unused;
 	group_await(group, group_is_ready, NULL);
+}
+
+/* A running replica would not record its name again.  The read waits for the daemon's disk. */
+void
+forget_run(struct group *group, const char *unused)
+{
+	char key[CMAP_WIRE_KEY_MAX + 1];
+	uint8_t begun = CMAP_BEGUN_NO;
+	cmap_handle_t cmap;
+	cs_error_t error;
+
+	(void) unused;
+	channel_require(channel_survey(group));
+	MEMBERS_FOREACH(member, group)
+		if (member->nodeid == local_nodeid)
+			fail("A replica of \"%s\" runs on this node. Stop it first.", group->name);
+	replica_key_make(key, CMAP_BEGUN_PREFIX, group->name);
+	cmap = cmap_connect();
+	error = cmap_delete(cmap, key);
+	if (error == CS_ERR_ACCESS)
+		fail("Only root and users with \"rights: change\" in uidgid of corosync.conf may "
+		    "remove a name.");
+	if (error != CS_ERR_NOT_EXIST)
+		channel_require(error);
+	PATIENCE_RETRY(error, cmap_get_uint8(cmap, key, &begun));
+	if (error != CS_ERR_NOT_EXIST)
+		channel_require(error);
+	(void) cmap_finalize(cmap);
+	patience_end();
+	if (begun != CMAP_BEGUN_NO)
+		fail("The daemon has kept the name. Versions up to 0.4.0 cannot remove one.");
+	order_log(group, "this node to forget the name.");
 }
 
 /* The chosen side may be too few to serve before its rivals return without their states. */

@@ -40,6 +40,8 @@ static const struct command {
 	    failed_run, crashed_run },
 	{ "skip", "NAME|DIRECTORY POSITION [--force]", "Go on without that command.", 2, 2, "f",
 	    skip_run, record_run },
+	{ "forget", "NAME", "Remove this node's record that the replicas have had a state.", 1, 1,
+	    "", forget_run, NULL },
 	{ "inspect", "DIRECTORY", "Check the directory of a replica, and show what it has.", 1, 1,
 	    "", NULL, inspect_run },
 	{ "salvage", "DIRECTORY NEW", "Save what is sound in a damaged directory as a new one.", 2,

@@ -72,6 +72,8 @@ void group_report_add(struct group *group, uint32_t nodeid, uint32_t pid,
     const struct operator_head *head, const uint8_t *data, size_t len);
 uint64_t group_highest(const struct group *group, enum report what);
 size_t group_ready_count(const struct group *group);
+/* Returns how many nodes have READY replicas.  `counts` gets the number on each of them. */
+size_t group_ready_nodes(const struct group *group, size_t counts[MEMBERS_MAX]);
 /* The replica whose word counts most.  NULL: none has answered. */
 const struct member *group_best(const struct group *group);
 bool member_is_ready(const struct member *member);
@@ -110,6 +112,7 @@ typedef bool group_test(const struct group *group, const struct member *asked);
 void group_await(struct group *group, group_test *is_done, const struct member *asked);
 void order_require(const struct member *member, cs_error_t error);
 void wait_run(struct group *group, const char *unused);
+void forget_run(struct group *group, const char *unused);
 void restart_run(struct group *group, const char *unused);
 /* `nodes` is a list with commas. */
 void failure_show(uint64_t position, const char *nodes, struct iovec command);

@@ -44,7 +44,44 @@ static const struct field group_fields[GROUP_FIELDS] = {
 
 struct summary {
 	uint64_t value[GROUP_FIELDS], origin;
+	bool by_nodes;
+	uint32_t majority;		/* of the nodes if `by_nodes`, or else of the replicas */
+	uint32_t survives;		/* the loss of any so many nodes */
 };
+
+static uint32_t
+majority_size(uint64_t expected)
+{
+	const struct voters voters = { .size = (uint32_t) least(expected, REPLICA_COUNT_MAX) };
+	uint32_t count = 1;
+
+	while (!voters_are_majority(&voters, count))
+		count++;
+	return count;
+}
+
+/* In the worst case, the nodes with the most replicas fail first. */
+static uint32_t
+spare_node_count(const struct group *group, const struct summary *summary)
+{
+	size_t counts[MEMBERS_MAX], left = group_ready_count(group);
+	const size_t node_count = group_ready_nodes(group, counts);
+	uint32_t lost;
+
+	if (summary->by_nodes)
+		return (uint32_t) (node_count - least(summary->majority, node_count));
+	for (lost = 0; lost < node_count; lost++) {
+		size_t largest = 0;
+
+		for (size_t i = 1; i < node_count; i++)
+			largest = counts[i] > counts[largest] ? i : largest;
+		left -= counts[largest];
+		counts[largest] = 0;
+		if (left < summary->majority)
+			break;
+	}
+	return lost;
+}
 
 static struct summary
 summary_make(const struct group *group)
@@ -57,6 +94,9 @@ summary_make(const struct group *group)
 		[TERM] = says[REPORT_TERM], [LOWEST_VERSION] = says[REPORT_LOWEST_VERSION],
 		[DURABLE] = says[REPORT_DURABLE], [LOST] = says[REPORT_LOST] } };
 
+	summary.by_nodes = says[REPORT_BY_NODES] != 0 && says[REPORT_NODES] != 0;
+	summary.majority = majority_size(says[summary.by_nodes ? REPORT_NODES : REPORT_COUNT]);
+	summary.survives = spare_node_count(group, &summary);
 	return summary;
 }
 
@@ -113,6 +153,18 @@ member_show(const struct member *member, uint64_t origin)
 	putchar('\n');
 }
 
+static void
+survival_show(const struct summary *summary)
+{
+	printf("\n  A majority is %" PRIu32 " %s%s. The group ", summary->majority,
+	    summary->by_nodes ? "node" : "replica", summary->majority > 1 ? "s" : "");
+	if (summary->survives == 0)
+		fputs("may not survive the loss of a node.", stdout);
+	else
+		printf("survives the loss of any %" PRIu32 " node%s.", summary->survives,
+		    summary->survives > 1 ? "s" : "");
+}
+
 void
 group_show(const struct group *group)
 {
@@ -133,6 +185,8 @@ group_show(const struct group *group)
 	if (value[LOST] != 0)
 		printf("\n  An earlier state is LOST%s.",
 		    summary.origin != 0 ? ", and this one began empty" : "");
+	if (value[READY] != 0)
+		survival_show(&summary);
 	printf("\n%6s %8s  %-11s %-6s %11s %11s %11s %8s  %s %11s\n", "node", "pid", "state",
 	    "role", "applied", "committed", "logged", "version", "kept in", "synced");
 	MEMBERS_FOREACH(member, group)
@@ -147,17 +201,6 @@ fields_json(const struct field *fields, const uint64_t *values, size_t count)
 			printf(", \"%s\": %s", fields[i].name, json_bool(values[i] != 0));
 		else if (fields[i].name != NULL)
 			printf(", \"%s\": %" PRIu64, fields[i].name, values[i]);
-}
-
-static uint32_t
-majority_size(uint64_t expected)
-{
-	const struct voters voters = { .size = (uint32_t) least(expected, REPLICA_COUNT_MAX) };
-	uint32_t count = 1;
-
-	while (!voters_are_majority(&voters, count))
-		count++;
-	return count;
 }
 
 static void
@@ -178,7 +221,8 @@ group_json(const struct group *group)
 		fields_json(member_fields, member->says, member->id != 0 ? REPORT_WORDS : 0);
 		putchar('}');
 	}
-	printf("], \"majority\": %" PRIu32 "}", majority_size(summary.value[EXPECTED]));
+	printf("], \"majority\": %" PRIu32 ", \"by_nodes\": %s, \"survives\": %" PRIu32 "}",
+	    summary.majority, json_bool(summary.by_nodes), summary.survives);
 }
 
 static void

@@ -233,7 +233,7 @@ value_set(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 	if (!cmap_map_has(ask->head.map, ask->key))
 		return -EACCES;
 	if (cmap_begun_has(ask->key))
-		return cmap_begun_set(cmap, ask->key);
+		return cmap_begun_set(cmap, ask->key, &value);
 	if (strcmp(ask->key, CMAP_NOTE_KEY) == 0)
 		return cmap_note_set(cmap, client->conn, &value);
 	if (ask->head.offset > 0) {
@@ -252,6 +252,8 @@ value_delete(struct cmap *cmap, const struct cmap_client *client, const struct c
 		return ask->head.map == CMAP_MAP_STATS ? -EACCES : -ENOENT;
 	if (ask->head.map == CMAP_MAP_STATS)
 		return -EACCES;
+	if (cmap_begun_has(ask->key))
+		return cmap_begun_delete(cmap, client->conn, ask->key);
 	return cmap->store->remove(cmap->host, client->conn, ask->key);
 }
 

@@ -2,10 +2,12 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Remembers on disk which replicas have had a state on this node, so that they can tell a lost
- * state from a first start.  <corosync/ipc/cmap_wire.h> describes the keys.
+ * state from a first start, and their last history from another one.
+ * <corosync/ipc/cmap_wire.h> describes the keys.
  */
 #include <endian.h>
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -13,137 +15,320 @@
 #include "exec/base/hash.h"
 #include "exec/engines/cmap/cmap_engine.h"
 
-#define BEGUN_FILE	"cmap.replicas"
-#define BEGUN_FORMAT	UINT64_C(0x016e67626c706572)	/* "replbgn" and the number 1 */
 #define RETRY_NS	SEC_NS
+#define HASH_HALF	UINT64_C(0xffffffff00000000)
 
-/* The file has these little-endian words, and then a hash of each key. */
-enum { WORD_SUM, WORD_FORMAT, WORD_HAS_GAPS, WORD_KEYS };
+/* Each file has these little-endian words, and then one for each name.  In the first file that is
+ * the hash of its key.  In the second one it is half of that hash and half of the origin. */
+enum { WORD_SUM, WORD_FORMAT, WORD_GAPS, WORD_KEYS };
+enum { GAP_DAMAGE = 1, GAP_OVERFLOW = 2 };
+
+static const struct {
+	const char *name;
+	uint64_t format;		/* "replbgn" or "replorg", and the number 1 */
+} kinds[CMAP_BEGUN_FILES] = {
+	[CMAP_BEGUN_NAMES] = { "cmap.replicas", UINT64_C(0x016e67626c706572) },
+	[CMAP_BEGUN_ORIGINS] = { "cmap.origins", UINT64_C(0x0167726f6c706572) },
+};
+
+/* --- the files ----------------------------------------------------------------------------- */
 
 static uint64_t
-bytes_hash(const void *data, size_t len)
+words_sum(const struct cmap_begun_file *file)
 {
-	return htole64(hash_bytes(data, len));
+	return htole64(hash_bytes(file->word + 1, (file->count - 1) * sizeof(uint64_t)));
 }
 
+/* The high bits of similar keys' hashes are similar, so both halves go into this one. */
 static uint64_t
-words_sum(const struct cmap_begun *begun)
+hash_half(uint64_t hash)
 {
-	return bytes_hash(begun->word + 1, (begun->count - 1) * sizeof(uint64_t));
+	return (hash ^ hash << 32) & HASH_HALF;
+}
+
+/* Returns `count` if no word has these bits. */
+static size_t
+word_find(const struct cmap_begun_file *file, uint64_t bits, uint64_t mask)
+{
+	size_t i = WORD_KEYS;
+
+	while (i < file->count && (le64toh(file->word[i]) & mask) != bits)
+		i++;
+	return i;
+}
+
+static void
+file_load(struct cmap *cmap, int kind)
+{
+	struct cmap_begun_file *file = &cmap->begun.file[kind];
+	const ssize_t len = cmap->ops->kept_before(cmap->host, kinds[kind].name, file->word,
+	    sizeof file->word);
+
+	file->count = len > 0 ? (size_t) len / sizeof(uint64_t) : 0;
+	if (file->count < WORD_KEYS || file->word[WORD_SUM] != words_sum(file)
+	    || file->word[WORD_FORMAT] != htole64(kinds[kind].format)) {
+		file->count = WORD_KEYS;
+		file->word[WORD_FORMAT] = htole64(kinds[kind].format);
+		file->word[WORD_GAPS] = htole64(len != -ENOENT ? GAP_DAMAGE : 0);
+	}
+}
+
+/* Drops the origins whose names are gone. */
+static void
+origins_prune(struct cmap_begun *begun)
+{
+	const struct cmap_begun_file *names = &begun->file[CMAP_BEGUN_NAMES];
+	struct cmap_begun_file *origins = &begun->file[CMAP_BEGUN_ORIGINS];
+
+	for (size_t i = origins->count; i-- > WORD_KEYS;) {
+		const uint64_t half = le64toh(origins->word[i]) & HASH_HALF;
+		size_t k = WORD_KEYS;
+
+		while (k < names->count && hash_half(le64toh(names->word[k])) != half)
+			k++;
+		if (k == names->count) {
+			origins->word[i] = origins->word[--origins->count];
+			origins->changed = ++begun->serial;
+		}
+	}
 }
 
 void
 cmap_begun_init(struct cmap *cmap)
 {
-	struct cmap_begun *begun = &cmap->begun;
-	const ssize_t len = cmap->ops->kept_before(cmap->host, BEGUN_FILE, begun->word,
-	    sizeof begun->word);
+	struct cmap_begun_file *names = &cmap->begun.file[CMAP_BEGUN_NAMES];
 
-	begun->count = len > 0 ? (size_t) len / sizeof(uint64_t) : 0;
-	if (begun->count < WORD_KEYS || begun->word[WORD_SUM] != words_sum(begun)
-	    || begun->word[WORD_FORMAT] != htole64(BEGUN_FORMAT)) {
-		begun->count = WORD_KEYS;
-		begun->word[WORD_FORMAT] = htole64(BEGUN_FORMAT);
-		begun->word[WORD_HAS_GAPS] = htole64(len != -ENOENT);
-	}
-	begun->kept_count = begun->count;
+	for (int kind = 0; kind < CMAP_BEGUN_FILES; kind++)
+		file_load(cmap, kind);
+	origins_prune(&cmap->begun);
+	/* The last daemon may have refused a name without recording that. */
+	if (names->count == CMAP_BEGUN_WORDS)
+		names->word[WORD_GAPS] |= htole64(GAP_OVERFLOW);
 }
 
+/* The host writes one file at a time, so the one that was tried longest ago goes first. */
 static void
-file_write(struct cmap *cmap)
+files_write(struct cmap *cmap)
 {
 	struct cmap_begun *begun = &cmap->begun;
+	const struct cmap_begun_file *files = begun->file;
+	const int first = files[CMAP_BEGUN_ORIGINS].tried < files[CMAP_BEGUN_NAMES].tried
+	    ? CMAP_BEGUN_ORIGINS : CMAP_BEGUN_NAMES;
 
-	if (LIST_EMPTY(&cmap->polled))	/* Otherwise the timer runs already. */
-		cmap->ops->timer(cmap->host, cmap->ops->now_ns(cmap->host) + RETRY_NS);
-	if (begun->writing_count != 0)
-		return;
-	begun->word[WORD_SUM] = words_sum(begun);
-	begun->was_tried = true;
-	begun->error = cmap->ops->keep(cmap->host, BEGUN_FILE, begun->word,
-	    begun->count * sizeof(uint64_t));
-	begun->writing_count = begun->error == 0 ? begun->count : 0;
+	for (int i = 0; i < CMAP_BEGUN_FILES; i++) {
+		const int kind = (first + i) % CMAP_BEGUN_FILES;
+		struct cmap_begun_file *file = &begun->file[kind];
+		int error;
+
+		/* With polled keys the timer runs already. */
+		if (file->kept < file->changed && LIST_EMPTY(&cmap->polled))
+			cmap->ops->timer(cmap->host, cmap->ops->now_ns(cmap->host) + RETRY_NS);
+		if (begun->writing != NULL || file->tried >= file->changed)
+			continue;
+		file->word[WORD_SUM] = words_sum(file);
+		file->tried = begun->serial;
+		error = cmap->ops->keep(cmap->host, kinds[kind].name, file->word,
+		    file->count * sizeof(uint64_t));
+		if (error == 0)
+			begun->writing = file;
+		else
+			file->error = error;
+	}
 }
 
 /* A write that has failed is repeated, and no replica waits for that. */
 void
 cmap_begun_retry(struct cmap *cmap)
 {
-	if (cmap->begun.kept_count < cmap->begun.count)
-		file_write(cmap);
+	struct cmap_begun *begun = &cmap->begun;
+
+	for (int kind = 0; kind < CMAP_BEGUN_FILES; kind++)
+		if (begun->file[kind].error != 0)
+			begun->file[kind].changed = ++begun->serial;
+	files_write(cmap);
 }
 
 void
 cmap_kept(void *instance, const char *name, int error)
 {
 	struct cmap *cmap = instance;
-	struct cmap_begun *begun = &cmap->begun;
-	const size_t count = begun->writing_count;
+	struct cmap_begun_file *file = cmap->begun.writing;
 
-	begun->writing_count = 0;
-	begun->error = error;
+	if (file == NULL)
+		return;
+	cmap->begun.writing = NULL;
 	if (error == 0)
-		begun->kept_count = count;
-	else if (!begun->has_failed)
+		file->kept = file->tried;
+	else if (file->error == 0)
 		cmap->ops->log(cmap->host, LOG_WARNING, "The file %s cannot be written to the "
 		    "state directory: %s.  Replicas need it to tell a lost state from a first "
 		    "start.", name, strerror(-error));
-	begun->has_failed = error != 0;
-	if (count < begun->count)
-		file_write(cmap);
+	file->error = error;
+	files_write(cmap);
+}
+
+static bool
+change_is_pending(const struct cmap_begun *begun, uint64_t serial)
+{
+	for (int kind = 0; kind < CMAP_BEGUN_FILES; kind++) {
+		const struct cmap_begun_file *file = &begun->file[kind];
+
+		if (file->kept < file->changed && file->kept < serial)
+			return begun->writing != NULL;
+	}
+	return false;
+}
+
+/* --- the keys ------------------------------------------------------------------------------ */
+
+static bool
+key_begins(const char *key, const char *prefix)
+{
+	return strncmp(key, prefix, strlen(prefix)) == 0;
 }
 
 bool
 cmap_begun_has(const char *key)
 {
-	return strncmp(key, CMAP_BEGUN_PREFIX, sizeof CMAP_BEGUN_PREFIX - 1) == 0;
+	return key_begins(key, CMAP_BEGUN_PREFIX) || key_begins(key, CMAP_ORIGIN_PREFIX)
+	    || strcmp(key, CMAP_OVERFLOW_KEY) == 0;
 }
 
-/* Returns `count` for a key that is missing. */
-static size_t
-key_find(const struct cmap_begun *begun, const char *key)
+static uint64_t
+key_hash(const char *key)
 {
-	const uint64_t hash = bytes_hash(key, strlen(key));
-	size_t i = WORD_KEYS;
+	return hash_bytes(key, strlen(key));
+}
 
-	while (i < begun->count && begun->word[i] != hash)
-		i++;
-	return i;
+static uint32_t
+origin_get(const struct cmap_begun *begun, const char *name)
+{
+	const struct cmap_begun_file *origins = &begun->file[CMAP_BEGUN_ORIGINS];
+	char key[CMAP_WIRE_KEY_MAX + 1];
+	size_t i;
+
+	(void) snprintf(key, sizeof key, CMAP_BEGUN_PREFIX "%s", name);
+	i = word_find(origins, hash_half(key_hash(key)), HASH_HALF);
+	return i < origins->count ? (uint32_t) le64toh(origins->word[i]) : 0;
 }
 
 /* A missing key proves something only if the file can be written, has room, and was never lost. */
+static int
+name_get(struct cmap *cmap, const char *key)
+{
+	struct cmap_begun *begun = &cmap->begun;
+	struct cmap_begun_file *names = &begun->file[CMAP_BEGUN_NAMES];
+	const size_t i = word_find(names, key_hash(key), UINT64_MAX);
+
+	if (i < names->count) {
+		begun->answer = change_is_pending(begun, begun->name_serial[i])
+		    ? CMAP_BEGUN_WRITING : CMAP_BEGUN_YES;
+		return 0;
+	}
+	if (names->changed == 0) {
+		names->changed = ++begun->serial;
+		files_write(cmap);
+	}
+	if (names->error != 0 || names->word[WORD_GAPS] != 0 || i == CMAP_BEGUN_WORDS)
+		return -ENOENT;
+	begun->answer = CMAP_BEGUN_NO;
+	return names->kept < names->changed ? -EAGAIN : 0;
+}
+
 int
 cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value)
 {
 	struct cmap_begun *begun = &cmap->begun;
-	const size_t i = key_find(begun, key);
+	const uint64_t gaps = le64toh(begun->file[CMAP_BEGUN_NAMES].word[WORD_GAPS]);
 
-	*ret_value = (struct cs_value) { CS_VALUE_UINT8, &begun->answer, sizeof begun->answer };
-	if (i < begun->count) {
-		begun->answer = i >= begun->kept_count && begun->writing_count != 0
-		    ? CMAP_BEGUN_WRITING : CMAP_BEGUN_YES;
+	if (key_begins(key, CMAP_ORIGIN_PREFIX)) {
+		begun->origin = origin_get(begun, key + strlen(CMAP_ORIGIN_PREFIX));
+		*ret_value = (struct cs_value) { CS_VALUE_UINT32, &begun->origin,
+		    sizeof begun->origin };
 		return 0;
 	}
-	if (!begun->was_tried)
-		file_write(cmap);
-	if (begun->error != 0 || begun->word[WORD_HAS_GAPS] != 0 || i == CMAP_BEGUN_WORDS)
-		return -ENOENT;
-	begun->answer = CMAP_BEGUN_NO;
-	return begun->writing_count != 0 ? -EAGAIN : 0;
+	*ret_value = (struct cs_value) { CS_VALUE_UINT8, &begun->answer, sizeof begun->answer };
+	if (key_begins(key, CMAP_BEGUN_PREFIX))
+		return name_get(cmap, key);
+	begun->answer = (gaps & GAP_OVERFLOW) != 0;
+	return 0;
+}
+
+/* True: the origin of that name has changed. */
+static bool
+origin_set(struct cmap_begun_file *origins, uint64_t hash, const struct cs_value *value)
+{
+	const size_t i = word_find(origins, hash_half(hash), HASH_HALF);
+	uint32_t origin = 0;
+	uint64_t word;
+
+	if (value->type == CS_VALUE_UINT32 && value->len == sizeof origin)
+		memcpy(&origin, value->data, sizeof origin);
+	if (origin == 0 || i == CMAP_BEGUN_WORDS)
+		return false;
+	word = htole64(hash_half(hash) | origin);
+	if (i < origins->count && origins->word[i] == word)
+		return false;
+	origins->count += i == origins->count;
+	origins->word[i] = word;
+	return true;
+}
+
+/* A full file implies the overflow, so that needs no write. */
+static int
+name_refuse(struct cmap *cmap)
+{
+	uint64_t *gaps = &cmap->begun.file[CMAP_BEGUN_NAMES].word[WORD_GAPS];
+
+	if ((le64toh(*gaps) & GAP_OVERFLOW) == 0)
+		cmap->ops->log(cmap->host, LOG_WARNING, "There is no room to record another name "
+		    "of replicas.  Remove unused ones with corosync-replicatool forget.");
+	*gaps |= htole64(GAP_OVERFLOW);
+	return -ENOSPC;
 }
 
 /* Each client may run a replica, so this needs no right to change keys. */
 int
-cmap_begun_set(struct cmap *cmap, const char *key)
+cmap_begun_set(struct cmap *cmap, const char *key, const struct cs_value *value)
 {
 	struct cmap_begun *begun = &cmap->begun;
-	const size_t i = key_find(begun, key);
+	struct cmap_begun_file *names = &begun->file[CMAP_BEGUN_NAMES];
+	struct cmap_begun_file *origins = &begun->file[CMAP_BEGUN_ORIGINS];
+	const size_t i = word_find(names, key_hash(key), UINT64_MAX);
 
+	if (!key_begins(key, CMAP_BEGUN_PREFIX))
+		return -EACCES;
 	if (i == CMAP_BEGUN_WORDS)
-		return -ENOSPC;
-	if (i == begun->count) {
-		begun->word[begun->count++] = bytes_hash(key, strlen(key));
-		file_write(cmap);
+		return name_refuse(cmap);
+	if (i == names->count) {
+		names->word[names->count++] = htole64(key_hash(key));
+		names->changed = begun->name_serial[i] = ++begun->serial;
 	}
+	if (origin_set(origins, key_hash(key), value))
+		origins->changed = begun->name_serial[i] = ++begun->serial;
+	files_write(cmap);
+	return 0;
+}
+
+int
+cmap_begun_delete(struct cmap *cmap, const struct cs_conn *conn, const char *key)
+{
+	struct cmap_begun *begun = &cmap->begun;
+	struct cmap_begun_file *names = &begun->file[CMAP_BEGUN_NAMES];
+	const size_t i = word_find(names, key_hash(key), UINT64_MAX);
+
+	if (!cmap->ops->conn_may_change(cmap->host, conn) || key_begins(key, CMAP_ORIGIN_PREFIX))
+		return -EACCES;
+	if (strcmp(key, CMAP_OVERFLOW_KEY) == 0) {
+		names->word[WORD_GAPS] &= ~htole64(GAP_OVERFLOW);
+	} else if (i < names->count) {
+		names->word[i] = names->word[--names->count];
+		begun->name_serial[i] = begun->name_serial[names->count];
+		origins_prune(begun);
+	} else {
+		return -ENOENT;
+	}
+	names->changed = ++begun->serial;
+	files_write(cmap);
 	return 0;
 }

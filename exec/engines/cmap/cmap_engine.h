@@ -42,11 +42,19 @@ struct cmap_client {
 };
 
 #define CMAP_BEGUN_WORDS	(CS_ENGINE_KEEP_MAX / sizeof(uint64_t))
-struct cmap_begun {
+struct cmap_begun_file {
 	uint64_t word[CMAP_BEGUN_WORDS];
-	size_t count, kept_count, writing_count;	/* of words; the last is 0 between writes */
+	size_t count;
+	uint64_t changed, kept, tried;	/* serial numbers of changes */
 	int error;			/* of the last write */
-	bool has_failed, was_tried;
+};
+
+enum { CMAP_BEGUN_NAMES, CMAP_BEGUN_ORIGINS, CMAP_BEGUN_FILES };
+struct cmap_begun {
+	struct cmap_begun_file file[CMAP_BEGUN_FILES];
+	struct cmap_begun_file *writing;	/* NULL between writes */
+	uint64_t serial, name_serial[CMAP_BEGUN_WORDS];	/* the last change, and that of a name */
+	uint32_t origin;
 	uint8_t answer;
 };
 
@@ -85,7 +93,8 @@ void cmap_begun_init(struct cmap *cmap);
 /* Whether the next two functions serve this key instead of the store. */
 bool cmap_begun_has(const char *key);
 int cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value);
-int cmap_begun_set(struct cmap *cmap, const char *key);
+int cmap_begun_set(struct cmap *cmap, const char *key, const struct cs_value *value);
+int cmap_begun_delete(struct cmap *cmap, const struct cs_conn *conn, const char *key);
 void cmap_begun_retry(struct cmap *cmap);
 
 int cmap_note_get(struct cs_value *ret_value);

@@ -20,6 +20,11 @@
  * disk.  A read gives one of these values, or CS_ERR_NOT_EXIST if the daemon cannot tell. */
 #define CMAP_BEGUN_PREFIX	"replica.begun."
 enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
+/* If that key is set to a uint32 other than 0, this one has that number from then on, and until
+ * then 0.  It is the low half of the replica's origin.  Older daemons ignore the number. */
+#define CMAP_ORIGIN_PREFIX	"replica.origin."
+/* A uint8, which is 1 if a name may have been refused for lack of room.  Deletion resets it. */
+#define CMAP_OVERFLOW_KEY	"replica.overflow"
 /* Each client may set this key to a text, which goes to the log with the client's user.  A read
  * succeeds if the daemon knows the key. */
 #define CMAP_NOTE_KEY		"replica.note"

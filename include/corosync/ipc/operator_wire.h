@@ -65,6 +65,8 @@ enum report {
 	REPORT_NO_BACKUP,	/* it has got none, or the last one has lapsed without effect */
 	REPORT_LAGGING,		/* committed commands keep waiting for its program */
 	REPORT_BEHIND,		/* and a majority has applied them long before */
+	REPORT_NODES,		/* so many nodes should have a replica; 0: it states a count */
+	REPORT_BY_NODES,	/* the majority is counted among these nodes */
 	REPORT_WORDS
 };
 

@@ -44,6 +44,7 @@ class Group:
         self.expected: int = report["expected"]
         # The tool reports no majority up to version 0.4.0.
         self.majority: int = report.get("majority", self.expected // 2 + 1)
+        self.by_nodes: bool = report.get("by_nodes", False)
         self.replicas = [each for each in report["replicas"] if each["node"] in names]
         self.voters: list[int] = [each["node"] for each in self.replicas if each.get("voting")]
         self.ready: list[int] = [each["node"] for each in self.replicas
@@ -78,6 +79,8 @@ class Group:
             return self._outage_warning(leaving, is_removal)
         gone = {*self.voters, *self.nodes_in("UNKNOWN")}.intersection(leaving)
         left = [node for node in self.ready if node not in leaving]
+        if self.by_nodes:
+            left = sorted(set(left))
         if not gone or len(left) >= self.majority:
             return None
         # The library of version 0.2.0 does not answer the tool.
@@ -85,8 +88,9 @@ class Group:
                  if "cannot be asked" in each["reason"] and each["node"] not in leaving]
         if len(left) + len(older) >= self.majority:
             return self._unchecked()
+        unit = "nodes with a ready replica" if self.by_nodes else "ready replicas"
         loss = (f"would lose its majority without {self._listed(gone)}: it needs {self.majority} "
-                f"ready replicas, and would have {len(left)}.")
+                f"{unit}, and would have {len(left)}.")
         if len(gone) > 1:
             return self._danger("majority", f"{loss} Stop fewer nodes at a time.")
         if len(self.ready) < self.expected and self.majority < self.expected:
@@ -98,7 +102,7 @@ class Group:
                                 "has no majority without that node." + (
                                     " It has no data directories, so do not kill the program there."
                                     * (not self.report["durable"])), is_mild=True)
-        if len(self.names) == self.expected == 2 and left:
+        if len(self.names) == 2 and (self.by_nodes or self.expected == 2) and left:
             return self._danger("majority", f"{loss} Stop its program on {self._listed(gone)}, and "
                                 "repeat this command. The other replica has all acknowledged "
                                 f"commands. If it then waits, run: {self._line('restart')}")

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Congestion control for state transfers.  Heartbeats and commands queue behind a transfer, so the
+ * donor keeps only as many bytes in flight as the network carries with little extra delay.
+ */
+#include "lib/replica/parts.h"
+
+#define WINDOW_BYTES_FIRST	(4 * PACE_BYTES_MIN)
+#define PIECES_PER_WINDOW	4
+#define DELAY_NS_MAX		(50 * MS_NS)
+#define DELAYS_PER_LEASE	16
+#define TRIPS_PER_LEASE		4	/* A heartbeat and its echo each wait for one. */
+
+void
+pace_begin(struct pace *pace)
+{
+	*pace = (struct pace) { .window = WINDOW_BYTES_FIRST, .base_ns = NEVER };
+}
+
+uint64_t
+pace_delay_ns(const struct core *core)
+{
+	return least(core->lease.length_ns / DELAYS_PER_LEASE, DELAY_NS_MAX);
+}
+
+size_t
+pace_piece_bytes(const struct core *core, const struct pace *pace, uint64_t flight_bytes)
+{
+	const uint64_t room = pace->window - least(flight_bytes, pace->window);
+	const uint64_t units = least(pace->window / PIECES_PER_WINDOW, room) / PACE_BYTES_MIN;
+
+	return (size_t) least(most(units, 1) * PACE_BYTES_MIN, core->settings.piece_bytes);
+}
+
+void
+pace_sent(const struct core *core, struct pace *pace, uint64_t flight_bytes, uint64_t end,
+    uint64_t now_ns)
+{
+	if (pace->flight_bytes != 0)
+		return;
+	pace->flight_bytes = flight_bytes;
+	pace->end = end;
+	pace->sent_ns = now_ns;
+	pace->command_bytes = core->offer.command_bytes;
+}
+
+/* Rounding up lets concurrent transfers converge to equal shares. */
+void
+pace_acknowledged(const struct core *core, struct pace *pace, uint64_t end, uint64_t now_ns)
+{
+	const uint64_t trip_ns = most(now_ns - pace->sent_ns, 1);
+	const uint64_t trip_ns_max = core->lease.length_ns / TRIPS_PER_LEASE;
+	uint64_t target_ns, window;
+
+	if (pace->flight_bytes == 0 || end < pace->end)
+		return;
+	pace->base_ns = least(pace->base_ns, trip_ns);
+	target_ns = least(pace->base_ns + pace_delay_ns(core), trip_ns_max);
+	window = pace->flight_bytes * target_ns / trip_ns;
+	/* A flood of commands fills the queues by itself, and must not starve the transfer. */
+	if (trip_ns < trip_ns_max)
+		window = most(window, core->offer.command_bytes - pace->command_bytes);
+	pace->window = (least(window, 2 * pace->flight_bytes) / PACE_BYTES_MIN + 1)
+	    * PACE_BYTES_MIN;
+	pace->flight_bytes = 0;
+}

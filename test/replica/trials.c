@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * One disturbance of a healthy group, for both simulators.  Each trial checks that nothing wrong
+ * happens, that the healthy replicas continue, and that the disturbed one recovers.
+ */
+#include "test/replica/sim.h"
+
+#define COARSE_STEP_NS	(4 * MS_NS)
+#define SETTLE_NS	SEC_NS		/* longer than any delay that some_time_ns() draws */
+#define OFFER_NS	(3 * SEC_NS)	/* by then a donor has dropped its last snapshot */
+#define WIRE_NS		(400 * MS_NS)	/* for the state, on the thin link */
+#define SUBMIT_STEPS	20
+#define HANG_NS		(10 * SEC_NS)
+#define HANG_NOTICE_NS	(5 * SEC_NS)
+
+static void
+expect(bool holds, const char *failure)
+{
+	if (!holds && run.failure == NULL)
+		run.failure = failure;
+}
+
+static void
+trial_wait(uint64_t time_ns, uint64_t step_ns)
+{
+	const uint64_t end_ns = run.now_ns + time_ns;
+
+	run.step_ns = step_ns;
+	while (run.now_ns < end_ns && run.failure == NULL)
+		step();
+	run.step_ns = STEP_NS;
+}
+
+static bool
+leads(const struct process *p)
+{
+	return p->alive && p->core.status.leader_until_ns > clock_of(p);
+}
+
+static struct process *
+leader_find(void)
+{
+	EACH(p)
+		if (leads(p))
+			return p;
+	return NULL;
+}
+
+/* Lets the earlier faults end.  Returns the leader, or NULL after a failure. */
+static struct process *
+trial_begin(const char *text, uint64_t rest_ns)
+{
+	trace(processes, text);
+	run.load = 0;
+	EACH(p)
+		p->knows_bad = true;
+	trial_wait(rest_ns, COARSE_STEP_NS);
+	trial_wait(2 * LEASE_NS, STEP_NS);
+	expect(leader_find() != NULL, "progress: an idle group has no leader");
+	return leader_find();
+}
+
+static void
+work_expect(const char *failure)
+{
+	run.load = 16;
+	expect(replicas_recover(REPAIR_STEPS), failure);
+}
+
+/* --- a second replica on a node ------------------------------------------------------------ */
+
+static void
+isolation_check(const struct process *doubled)
+{
+	uint64_t before[PROCESSES_MAX] = { 0 };
+
+	node_isolate(doubled);
+	trial_wait(SETTLE_NS, STEP_NS);
+	EACH(p)
+		before[p - processes] = p->acknowledged;
+	trial_wait(SETTLE_NS / 2, STEP_NS);
+	EACH(p) {
+		const bool works = p->acknowledged > before[p - processes];
+
+		if (p->node == doubled->node)
+			expect(!works && !leads(p), "nodes: a partitioned node works alone");
+		else
+			expect(works, "nodes: the majority waits for a node with two replicas");
+	}
+	network_split(1);
+	work_expect("nodes: the replicas do not return from the partition");
+}
+
+/* The run must have one process on each node. */
+void
+deployment_trial(void)
+{
+	struct process *old = &processes[below(run.count)], *added = &processes[run.count];
+
+	if (trial_begin("A node gets a second replica.", SETTLE_NS) == NULL)
+		return;
+	CHECKED("a node with two replicas has the vote of one node");
+	memset(added, 0, offsetof(struct process, in));
+	added->node = old->node;
+	added->ring = old->ring;
+	added->birth = ++run.serial;
+	added->on_disk = old->on_disk;
+	added->knows_bad = run.checks_nodes = true;
+	simdisk_init(&added->disk, below(NEVER));
+	run.process_count++;
+	work_expect("nodes: the second replica does not join");
+	isolation_check(old);
+	if (old->alive)
+		process_end(old);
+	old->back_ns = NEVER;
+	work_expect("nodes: the new replica does not replace the old one");
+	old->back_ns = 0;
+	work_expect("nodes: the old program cannot be deployed again");
+	if (added->alive)
+		process_end(added);
+	simdisk_free(&added->disk);
+	run.process_count--;
+	work_expect("nodes: the group does not survive the end of the second replica");
+	run.checks_nodes = false;
+}
+
+/* --- a transfer over a thin link ----------------------------------------------------------- */
+
+static uint64_t
+failed_count(void)
+{
+	return totals[FACT_UNKNOWN] + totals[FACT_NOT_APPLIED];
+}
+
+static void
+transfer_watch(const struct process *leader, struct process *asker)
+{
+	const uint64_t failed = failed_count(), term = leader->core.status.term;
+	uint64_t limit_ns = run.now_ns + 3 * WIRE_NS;
+
+	for (int i = 0; !(asker->alive && asker->core.view.synced) && run.failure == NULL; i++) {
+		struct process *sender = &processes[below(run.process_count)];
+
+		if (i % SUBMIT_STEPS == 0 && sender != asker)
+			request_submit(sender, false, LEASE_NS);
+		step();
+		/* The time for making the snapshot is the program's. */
+		EACH(p)
+			limit_ns += p->alive && p->making ? STEP_NS : 0;
+		expect(leads(leader) && leader->core.status.term == term,
+		    "transfer: the majority loses its leader");
+		expect(failed_count() == failed, "transfer: a command of the majority times out");
+		expect(run.now_ns < limit_ns && i < REPAIR_STEPS,
+		    "transfer: it takes more than three times the wire time");
+	}
+}
+
+/* The state stays large, so this trial must be the last one of a run. */
+void
+thin_link_trial(void)
+{
+	const struct process *leader = trial_begin("The link becomes thin.", OFFER_NS);
+	struct process *asker;
+
+	if (leader == NULL)
+		return;
+	CHECKED("a transfer over a thin link ends, and does not disturb the majority");
+	asker = &processes[((uint64_t) (leader - processes) + 1) % run.process_count];
+	run.byte_ns = 500 + below(2000);
+	run.extra_copies = (size_t) (WIRE_NS / run.byte_ns / sizeof(struct object));
+	run.piece_bytes = 256u << 10;
+	EACH(p)
+		p->core.settings.piece_bytes = p->store.piece_bytes = run.piece_bytes;
+	process_end(asker);
+	simdisk_free(&asker->disk);
+	simdisk_init(&asker->disk, below(NEVER));
+	asker->birth = ++run.serial;
+	asker->back_ns = run.now_ns + LEASE_NS;
+	trial_wait(LEASE_NS, STEP_NS);
+	transfer_watch(leader, asker);
+	run.byte_ns = 0;
+	work_expect("transfer: the replica does not work afterwards");
+}
+
+/* --- an idle leader that does not dispatch ------------------------------------------------- */
+
+void
+idle_hang_trial(void)
+{
+	struct process *leader = trial_begin("The program of the leader hangs.", OFFER_NS);
+
+	if (leader == NULL)
+		return;
+	CHECKED("an idle leader that hangs is replaced, and not before its time");
+	for (int i = 0; i < REPAIR_STEPS && leader->in_job; i++)
+		step();
+	leader->slow_ns = NEVER;
+	trial_wait(HANG_NS - SETTLE_NS, STEP_NS);
+	expect(leads(leader), "hang: a leader that dispatches rarely is replaced");
+	trial_wait(SETTLE_NS + HANG_NOTICE_NS, STEP_NS);
+	expect(leader_find() != NULL && !leads(leader), "hang: no other replica takes the lead");
+	EACH(p)
+		expect((p->core.status.state == REPLICA_READY) == (p != leader),
+		    "hang: a status is wrong");
+	leader->slow_ns = 0;
+	work_expect("hang: the replica does not return when its program does");
+}
