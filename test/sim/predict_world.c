@@ -259,7 +259,7 @@ world_stop(uint32_t ids, bool is_clean)
 	if (ids == 0)
 		return;
 	EACH(id, ids) {
-		node_of(id)->partition = is_clean ? 0 : 1;	/* Nobody sees a host end. */
+		node_of(id)->partition = is_clean ? 0 : 1;	/* A crash sends no LEAVE. */
 		cluster_down(node_of(id), is_clean);
 	}
 	cluster_settle(&world.cluster, 0);

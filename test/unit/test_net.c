@@ -279,13 +279,31 @@ test_now_ns(void)
 	return (uint64_t) now.tv_sec * 1000000000u + (uint64_t) now.tv_nsec;
 }
 
-int
-main(void)
+/* With its cache, mallinfo2() would count memory that the test framework has freed. */
+static void
+malloc_cache_disable(char **argv)
 {
-	Suite *suite = suite_create("net");
+	static const char setting[] = "glibc.malloc.tcache_count=0";
+	const char *tunables = getenv("GLIBC_TUNABLES");
+
+	if (tunables != NULL && strcmp(tunables, setting) == 0)
+		return;
+	if (getenv("LD_PRELOAD") != NULL)	/* Valgrind has its own allocator. */
+		return;
+	if (setenv("GLIBC_TUNABLES", setting, 1) == 0)
+		(void) execv(argv[0], argv);
+}
+
+int
+main(int argc, char **argv)
+{
+	Suite *suite;
 	SRunner *runner;
 	int failed;
 
+	if (argc > 0)
+		malloc_cache_disable(argv);
+	suite = suite_create("net");
 	test_net_udpu_add(suite);
 	test_net_udp_add(suite);
 	test_net_evidence_add(suite);
