@@ -18,6 +18,7 @@
 #define SIZE_NS_MAX	(20000 * MS_NS)	/* that the default token_coefficient adds to a silence */
 #define ANSWER_NS	(300 * MS_NS)	/* for the way from corosync-qnetd to the daemon */
 #define PROXMOX_MS_MAX	40000u	/* its locks last 120 s, its watchdog 60 s, and a round 10 s */
+#define PROXMOX_WAIT_MS	50000u	/* that its watchdog allows, which was fed a round earlier */
 
 static bool
 is_given(const struct config *config, const char *key)
@@ -205,12 +206,23 @@ config_is_on_proxmox(void)
 void
 config_check_proxmox(const struct config *config, const char *file, struct config_reports *reports)
 {
-	if (config->survived_ms > PROXMOX_MS_MAX && config->on_proxmox)
+	/* Bound 3 of the ring.  Bound 2 exceeds it only where both are below the limit. */
+	const uint64_t worst_ms = config->survived_ms * 5 / 2 + 1000;
+
+	if (!config->on_proxmox)
+		return;
+	if (config->survived_ms > PROXMOX_MS_MAX)
 		config_report(reports, CONFIG_WARNING, file,
 		    line_of(config, "silence_timeout", "token"),
 		    "a node may be silent for %" PRIu64 " ms, so with the HA of Proxmox a node "
 		    "that is cut off can outlive its lock; set totem.silence_timeout to at most %u",
 		    config->survived_ms, PROXMOX_MS_MAX);
+	if (worst_ms > PROXMOX_WAIT_MS)
+		config_report(reports, CONFIG_NOTE, file,
+		    line_of(config, "silence_timeout", "token"),
+		    "a degraded node can block the others for %" PRIu64 " ms at worst, so the "
+		    "watchdog of Proxmox HA may reset them; a totem.silence_timeout of at most "
+		    "%u avoids that", worst_ms, (PROXMOX_WAIT_MS - 1000) * 2 / 5);
 }
 
 /* Nothing waits for it here.  Files are shared with daemons that do wait: what those would refuse
