@@ -22,6 +22,7 @@ node_move()		# MILLISECONDS
 {
 	chrt -f 99 "$(program test/cluster/slow_line)" "$1" "$switch" near "$switch" far \
 	    > /dev/null &
+	line_pid=$!
 	pids+=($!)
 	disown $!
 	until_true 5 taps_exist && in_switch ip -batch - <<- END
@@ -44,7 +45,7 @@ network_prepare()
 	local part
 	for part in ${network//+/ }; do
 		case $part in
-		free) ;;
+		free | shared) ;;
 		plain) offload_end ;;
 		tcp | udp) line_share 1 ;;
 		loss[1-9] | loss[1-9][0-9]) loss "${part#loss}0" ;;
@@ -61,7 +62,7 @@ network_prepare()
 small_start()
 {
 	client_exec "$small_node" "$(program test/bench/cpgbench)" --mode cold --group small \
-	    --every 3 --warm 0.5 --seconds "$seconds" > "$work/small" &
+	    --every "${small_every:-3}" --warm 0.5 --seconds "$seconds" > "$work/small" &
 }
 
 # The backup begins.  All nodes send small messages, so that the token has to travel.
@@ -83,27 +84,32 @@ backup_watch()
 	echo "backup_mb_s $(backup_rate "$(awk -v s="$seconds" 'BEGIN { print s / 2 }')")"
 }
 
+load_measure()		# SIZE SENDERS
+{
+	local small
+	small_start
+	small=$!
+	{ [ -z "${backup-}" ] || backup_watch; } > "$work/watched" &
+	if clients flood "$1" "$(sender_count "$2")" "$seconds" && wait $! "$small"; then
+		{
+			flood_summary | grep mb_s
+			cat "$work/watched"
+			tr ' =' '\n ' < "$work/small" | grep -E '(p..|max)_us'
+		} | record_all "network=$network" "$1" "$2"
+	else
+		record_failed "network=$network" "$1" "$2"
+	fi
+}
+
 network_here()
 {
-	local size who small backup=
+	local size who backup=
 	together --listen || return
 	kill -KILL "${client[@]}"
 	[[ $network != @(tcp|udp) ]] || backup_here
 	for size in $sizes; do
 		for who in $senders; do
-			small_start
-			small=$!
-			{ [ -z "$backup" ] || backup_watch; } > "$work/watched" &
-			if clients flood "$size" "$(sender_count "$who")" "$seconds" &&
-			    wait $! "$small"; then
-				{
-					flood_summary | grep mb_s
-					cat "$work/watched"
-					tr ' =' '\n ' < "$work/small" | grep -E '(p..|max)_us'
-				} | record_all "network=$network" "$size" "$who"
-			else
-				record_failed "network=$network" "$size" "$who"
-			fi
+			load_measure "$size" "$who"
 		done
 	done
 }
@@ -113,5 +119,28 @@ networks_measure()
 	local network
 	for network in $networks; do
 		in_turn network_here
+	done
+}
+
+# One sender, a pause, and then all.  The first load must not slow down the second one.  That shows
+# most when the daemons and the line then share a processor, as the scheduler may choose by itself.
+distant_here()
+{
+	local seconds=3 small_every=2 pid
+	together --listen || return
+	kill -KILL "${client[@]}"
+	clients flood 8192 1 2 || return
+	[[ $network != *+shared ]] || for pid in "${daemon[@]}" "$line_pid"; do
+		taskset -a -p 1 "$pid" > /dev/null
+	done
+	sleep 1
+	load_measure 8192 all
+}
+
+distant_measure()
+{
+	local network
+	for network in plain+5ms plain+5ms+shared; do
+		in_turn distant_here
 	done
 }

@@ -13,6 +13,7 @@ from record import Record, latest
 
 TICKS = 10      # in a second
 TOLERATED_S = 1
+PROBATION_S = 20
 
 Finding = collections.namedtuple("Finding", "begin end node what reason", defaults=[""])
 Moment = collections.namedtuple("Moment", "at healthy started reach gone holders dead_paths")
@@ -116,6 +117,21 @@ def quorum_is_excused(history, moment, node, theirs):
     return False
 
 
+def may_be_on_probation(history, at, member, side):
+    """A quorate ring has lost that daemon twice, and its last outage or pause has just ended."""
+    def last(*steps):
+        return max((step[0] for step in history.steps if step[0] <= at and step[1] in steps
+                    and (step[1] == "cut" or step[2] == member)), default=-PROBATION_S)
+
+    def keeps_out(record):
+        losses = sum(member in old.members - new.members and last("start") < new.at <= at
+                     for old, new in zip(record.views, record.views[1:]) if new.members)
+        return losses > 1 and record.quorate(at) and member not in record.view(at).members
+
+    is_recent = at < last("cut", "resume") + PROBATION_S
+    return history.kind != "two_node" and is_recent and any(map(keeps_out, side.values()))
+
+
 def is_excused(history, moment, node, what, theirs, ours, side):
     # Both daemons wait for a silent member.  That only ours has it is no loss.
     has_more = any((node, member) not in moment.reach or moment.dead_paths
@@ -124,6 +140,9 @@ def is_excused(history, moment, node, what, theirs, ours, side):
         return tally.excused("only our ring waits for a silent member")
     if what == "delivery":
         return False
+    concerned = [n for n in side if n == node or what == f"member {n}"]
+    if any(may_be_on_probation(history, moment.at, n, side) for n in concerned):
+        return tally.excused("a flapping node is on probation")
     if is_other_choice(moment, theirs, side):
         return tally.excused("the other end of a dead path is left out")
     if what in ("quorum", "an answer"):

@@ -12,7 +12,7 @@ from typing import Iterator, Optional, Sequence
 
 from bounds import (Side, Span, could_have_quorum, deadline_s, exclusions, is_within_bound, lives,
                     runs)
-from compare import TICKS, TOLERATED_S
+from compare import PROBATION_S, TICKS, TOLERATED_S
 from counters import tally
 from record import Record
 from sickness import Sickness
@@ -148,12 +148,21 @@ def node_costs(history: Sickness, side: Side, node: int, until: float,
                                        for span in spans)}
 
 
+def relapses(history: Sickness, node: int, excluded: list[float]) -> list[float]:
+    """Returns the outages that begin soon after the node has returned from its first exclusion."""
+    if node not in history.sick or not excluded:
+        return []
+    outages = history.sick[node].silences
+    return [begin for (_, end), (begin, _) in zip(outages, outages[1:])
+            if excluded[0] < begin < end + PROBATION_S]
+
+
 def side_costs(history: Sickness, side: Side, theirs: Optional[Side] = None) -> Costs:
     """Our side comes with `theirs`.  It is spared some waits within the bounds, and exclusions
     after too long a silence.
 
-    A node that loses most probes returns with a back-off.  So on our side its first exclusion
-    counts, but the time that it spends outside does not.
+    A node that loses most probes or flaps returns with a back-off.  So on our side its first
+    exclusion counts, but the time that it spends outside does not.
     """
     costs: Costs = collections.defaultdict(float)
 
@@ -173,6 +182,8 @@ def side_costs(history: Sickness, side: Side, theirs: Optional[Side] = None) -> 
             for node in lossy.intersection(pair):
                 if not history.sick.keys() >= set(pair):
                     out_at[node] = min([out_at[node], *times])
+            if pair[0] not in history.sick and history.kind != "two_node":
+                out_at[pair[1]] = min([out_at[pair[1]], *relapses(history, pair[1], times)])
             if any(is_silent(pair, at) for at in times):
                 tally.excused("the sick node was silent for too long")
             times = [at for at in times if not is_silent(pair, at)]
@@ -190,6 +201,16 @@ def is_better(history: Sickness, theirs: Side, ours: Side) -> bool:
     their_s, our_s = (side_costs(history, side)["sum of waits", "healthy nodes"]
                       for side in (theirs, ours))
     return our_s + TOLERATED_S < their_s
+
+
+def flapping_judge(history: Sickness, theirs: Side, ours: Side) -> tuple[str, list[str]]:
+    """Our side is spared nothing."""
+    their_s, our_s = (side_costs(history, side)["sum of waits", "healthy nodes"]
+                      for side in (theirs, ours))
+    lines = [f"The healthy nodes wait {our_s:.1f} s against {their_s:.1f} s."]
+    if abs(our_s - their_s) <= TOLERATED_S:
+        return "equal", lines
+    return "better" if our_s < their_s else "worse", lines
 
 
 def differences(theirs: list[Costs], ours: list[Costs]) -> list[str]:

@@ -15,6 +15,7 @@ EXEMPTIONS = (
     "the other end of a dead path is left out",
     "the member has ended or was silent for too long",
     "their quorum rests on nodes that are gone",
+    "a flapping node is on probation",
     "a visit has ended forced quorum",
     "the lack lasts at most a second",
     "two_node allows two sides",

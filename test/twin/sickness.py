@@ -203,3 +203,37 @@ class Outbreak(Sickness):
 
     def flapping(self, ill: Illness) -> None:
         self.silences_add(ill, ("loss", ill.node, 100, 100), ("loss", ill.node, 0, 0), (0.3, 1.5))
+
+
+class Flapping(Outbreak):
+    """One node is cut off again and again for 77 s, and another one may be slightly slow."""
+
+    kinds = ("plain", "plain", "plain", "auto_tie_breaker", "wait_for_all")
+    sizes = (3, 4, 4, 5)
+    sizes_of: dict[str, tuple[int, ...]] = {}
+
+    def patients_draw(self) -> list[int]:
+        return self.random.sample(self.nodes, self.pick((1, len(self.nodes) // 2)))
+
+    def length_draw(self) -> int:
+        return 77
+
+    def faults_draw(self) -> list[Callable[[Illness], None]]:
+        return [self.regular_outages if len(self.sick) == 1 else self.short_delay]
+
+    def short_delay(self, ill: Illness) -> None:
+        self.delays_add(ill, (self.pick((50, 100, 200)),) * 2)
+
+    def regular_outages(self, ill: Illness) -> None:
+        down_s = round(self.silence_s * self.random.uniform(0.6, 1.6), 1)
+        up_s = self.scaled(5, 50) / 10
+        self.title += f", down {down_s} s and up {up_s} s, timeout {self.silence_s:.1f} s"
+        at = ill.begin + 1
+        while at + down_s < self.end:
+            self.step_at(at, "loss", ill.node, 100, 100)
+            self.step_at(at + down_s, "loss", ill.node, 0, 0)
+            ill.silences.append((at, at + down_s))
+            at += down_s + up_s
+
+    def change(self) -> None:
+        """All waits are due to the flapping node."""
