@@ -213,6 +213,12 @@ answers_grade(const struct answers *a, uint64_t since_ns, bool is_overdue)
 }
 
 bool
+answer_was_prompt(const struct answers *a)
+{
+	return a->points == 0 && a->trip_ns < SLOW_NS;
+}
+
+bool
 answers_are_scarce(const struct answers *a)
 {
 	return a->points > 0 || answers_lost(a, 0xffff) >= 6 || answers_lack(a, ANSWERS_KEPT / 4);

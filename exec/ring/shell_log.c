@@ -441,6 +441,10 @@ slow_text(const struct totem_output *output, struct text *line)
 		text_add(line, "Node %" PRIu32 " has held up the ring for too long, because it"
 		    " answers late or fails again and again. It stays outside for a while. Check"
 		    " its network, and whether its machine pauses.", output->node);
+	else if (output->notice == TOTEM_NOTICE_PROBATION)
+		text_add(line, "Node %" PRIu32 " is flapping. It may rejoin when it has answered"
+		    " for %" PRIu64 " s without a gap, or is needed for quorum. Check its network,"
+		    " and whether its machine pauses.", output->node, output->value / SEC_NS);
 	else if (output->notice == TOTEM_NOTICE_PARTIAL)
 		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
 		    " hear each other. It stays outside until they do.", output->node);
@@ -520,6 +524,7 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_PARTIAL:
 	case TOTEM_NOTICE_LOSSY:
 	case TOTEM_NOTICE_HELD_UP:
+	case TOTEM_NOTICE_PROBATION:
 	case TOTEM_NOTICE_UNANSWERED:
 	case TOTEM_NOTICE_FAR:
 	case TOTEM_NOTICE_PACE:

@@ -202,6 +202,7 @@ votes_tell(struct totem *totem, const struct cs_quorum *quorum)
 	totem_votes_set(totem, expected_votes, quorum->voter_id, quorum->voter_votes,
 	    quorum->voter_count);
 	totem_tie_set(totem, quorum->tie_node);
+	totem_exclusive_set(totem, 2 * (uint64_t) quorum->quorum_votes > quorum->expected_votes);
 }
 
 /* The name is copied, because the engine that owns the text may be unloaded later. */

@@ -93,6 +93,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->committed_epoch = 0;
 	peer->other_incarnation = 0;
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
+	peer->probation = (struct probation) { .has_failed = false };
 	peer->unanswered_ns = peer->withheld.lease_ns = 0;
 	paths_restart(&t->routing, &peer->paths);
 	peer->has_leases = peer->ended = peer->is_said_ended = false;
@@ -211,7 +212,9 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 	t->peer[slot].level = (header->flags & WIRE_FLAG_LINKS) == 0 ? TOTEM_LEVEL_FIRST
 	    : (header->flags & WIRE_FLAG_COLLECT) == 0 ? TOTEM_LEVEL_LINKS
 	    : (header->flags & WIRE_FLAG_BOUNDS) == 0 ? TOTEM_LEVEL_BYPASS
-	    : (header->flags & WIRE_FLAG_DEADLINE) == 0 ? TOTEM_LEVEL_BOUNDS : TOTEM_LEVEL_DEADLINE;
+	    : (header->flags & WIRE_FLAG_DEADLINE) == 0 ? TOTEM_LEVEL_BOUNDS
+	    : (header->flags & WIRE_FLAG_PROBATION) == 0 ? TOTEM_LEVEL_DEADLINE
+	    : TOTEM_LEVEL_PROBATION;
 	t->peer[slot].paths.is_old = t->peer[slot].level < TOTEM_LEVEL_LINKS;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;

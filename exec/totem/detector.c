@@ -21,8 +21,6 @@
  */
 #include "exec/totem/internal.h"
 
-#define ASK_PAIR_NS		(250 * US_NS)	/* between probes of outsiders, for each pair */
-
 /* --- times --- */
 
 /* A confirmation by the token is up to two rests old. */
@@ -197,6 +195,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	version_hear(t, slot, answer, /* is_answer= */ true);
 	if (nodebits_has(&t->ours->set, slot))
 		return;
+	outsider_on_answer(t, slot);
 	distance_on_answer(t, slot, answer->sent_ns);
 	/* The version in the answer may have let this node install a ring just now. */
 	if (t->state == TOTEM_OPERATIONAL && t->recovery.phase == INSTALL_NONE
@@ -359,15 +358,17 @@ outsider_watch(struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 	const bool holds = promise->until_ns > t->now_ns;
 	const uint64_t pause_ns = holds && promise->incarnation != 0
-	    ? ask_pause_ns(peer, paced_ask_ns(t), /* is_urgent= */ false)
-	    : ns_later(paced_ask_ns(t), paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
+	    ? ask_pause_ns(peer, paced_ask_ns(t), /* is_urgent= */ false) : outsider_ask_ns(t);
+	const bool runs = !peer->ended && peer->heard_ns != 0
+	    && t->now_ns <= peer->heard_ns + t->timing.silence_ns;
+	const bool is_watched = runs
+	    && (t->now_ns >= stalled_ns(t) || probation_needs_probes(t, slot));
 
 	if (!holds)	/* Its next ring with us begins without a length. */
 		t->peer[slot].lease.promised_ns = 0;
 	else if (promise->incarnation != 0)
 		relay_leave_ask(t, slot);
-	if (!holds && peer->lease.releases == 0 && (t->now_ns < stalled_ns(t) || peer->ended
-	    || peer->heard_ns == 0 || t->now_ns > peer->heard_ns + t->timing.silence_ns))
+	if (!holds && peer->lease.releases == 0 && !is_watched)
 		return NEVER;
 	if (t->peer[slot].asked_ns + pause_ns <= t->now_ns)
 		detector_ask(t, slot);
@@ -528,6 +529,8 @@ detector_forgive_all(struct totem *t)
 	stall_restart(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		detector_begin(t, slot);
+		t->peer[slot].cleared_ns = t->now_ns;	/* Queued accusations are out of date. */
+		probation_on_pause(t, slot);
 		if (t->peer[slot].heard_ns != 0)
 			t->peer[slot].heard_ns = t->now_ns;
 		if (t->peer[slot].row.received_ns != 0)

@@ -183,7 +183,7 @@ bundle_take(struct totem *t, const uint8_t *body, size_t len, bool convoy)
 
 		if (!buf_reader_ok(&in))
 			return TOTEM_DROP_MALFORMED;
-		if (order_on_data(t, data, data_len, /* forward= */ false) == TOTEM_ACCEPTED
+		if (order_on_data(t, data, data_len, /* flags= */ 0) == TOTEM_ACCEPTED
 		    && convoy && wire_data_get(data, data_len, &frame))
 			convoy_note(t, frame.seq);
 	}
@@ -214,7 +214,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 	case WIRE_BUNDLE:
 		return bundle_take(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_DATA:
-		return order_on_data(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
+		return order_on_data(t, body, len, header->flags);
 	case WIRE_TOKEN:
 		return on_token(t, slot, body, len);
 	case WIRE_JOIN:

@@ -13,6 +13,8 @@
  *   F2  A frame is forwarded at most once by each member, and never to its origin.
  *   F3  Repeated frames go directly to all.  So delivery never depends on forwarding.  Only an
  *       origin with a very slow line first lets its successor repeat them, while that helps.
+ *   F4  A member follows only an origin that sending limits.  Otherwise the members would keep
+ *       each other forwarding, with the small window of a full line, for as long as they send.
  */
 #include "exec/totem/internal.h"
 
@@ -26,16 +28,22 @@
 void
 totem_line_busy(struct totem *t)
 {
-	t->forward.busy_until_ns = t->now_ns + BUSY_NS;
+	t->forward.limited_until_ns = t->forward.busy_until_ns = t->now_ns + BUSY_NS;
+}
+
+/* On a very slow line, the host has nothing to report between the visits of the token. */
+static bool
+report_holds(const struct totem *t, uint64_t until_ns)
+{
+	return until_ns != 0
+	    && t->now_ns < until_ns + ns_sooner(4 * t->order.window.last_ns, KEPT_NS);
 }
 
 void
 forward_choose(struct totem *t)
 {
 	struct forward *f = &t->forward;
-	/* On a very slow line, the host has nothing to report between the visits of the token. */
-	const bool busy = f->busy_until_ns != 0
-	    && t->now_ns < f->busy_until_ns + ns_sooner(4 * t->order.window.last_ns, KEPT_NS);
+	const bool busy = report_holds(t, f->busy_until_ns);
 	uint64_t rate, span_ns;
 
 	if (t->now_ns < f->until_ns || !(busy || f->on || f->rival != 0))
@@ -57,13 +65,23 @@ forward_choose(struct totem *t)
 	f->since_frames = t->stats.data_tx;
 }
 
-bool
+static bool
 forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
 	return t->forward.on && t->state == TOTEM_OPERATIONAL && ring->to_count >= 2
 	    && ring->level >= TOTEM_LEVEL_LINKS && !t->routing.links.multicast
 	    && (token->flags & WIRE_TOKEN_DIRECT) == 0
 	    && t->queue[CLASS_APP].used >= (size_t) BULK_FRAMES * ring->pack_bytes;
+}
+
+uint16_t
+forward_flags(const struct totem *t, const struct ring *ring, const struct wire_token *token)
+{
+	if (!forward_pays(t, ring, token))
+		return 0;
+	if (report_holds(t, t->forward.limited_until_ns))
+		return WIRE_FLAG_FORWARD;
+	return WIRE_FLAG_FORWARD | WIRE_FLAG_UNLIMITED;
 }
 
 bool
@@ -74,19 +92,24 @@ forward_repeats(const struct totem *t, const struct ring *ring)
 }
 
 void
-forward_note(struct totem *t, const struct ring *ring, const struct wire_data *data, size_t len)
+forward_note(struct totem *t, const struct ring *ring, const struct wire_data *data, size_t len,
+    uint16_t flags)
 {
 	struct forward *forward = &t->forward;
 
-	/* The senders share all lines now, wherever the queue forms.  One that went the direct way
-	 * would slow down all. */
-	totem_line_busy(t);
+	cs_assert((flags & WIRE_FLAG_FORWARD) != 0);
+	/* F4.  The senders share all lines now, wherever the queue forms.  One that went the direct
+	 * way would slow down all. */
+	if ((flags & WIRE_FLAG_UNLIMITED) == 0)
+		forward->busy_until_ns = t->now_ns + BUSY_NS;
 	if (data->origin == ring->member[ring_next(ring)].node_id)
 		return;
-	if (len > ring->pack_bytes)
+	if (len > ring->pack_bytes) {
 		forward->refused_until_ns = t->now_ns + REFUSED_NS;
-	else if (forward->count < TOTEM_FORWARD_FRAMES_MAX)
+	} else if (forward->count < TOTEM_FORWARD_FRAMES_MAX) {
+		forward->flags[forward->count] = flags & (WIRE_FLAG_FORWARD | WIRE_FLAG_UNLIMITED);
 		forward->seq[forward->count++] = data->seq;
+	}
 }
 
 void
@@ -100,7 +123,7 @@ forward_flush(struct totem *t)
 		if (frame.bytes == NULL || frame.len > t->current->pack_bytes)
 			continue;
 		cs_assert(frame.origin != t->config.node_id);
-		send_seal(t, frame.bytes, frame.len, WIRE_DATA, WIRE_FLAG_FORWARD);
+		send_seal(t, frame.bytes, frame.len, WIRE_DATA, forward->flags[i]);
 		(void) send_routed(t, t->current, ring_next(t->current), frame.bytes, frame.len);
 		t->stats.data_forward_tx++;
 	}

@@ -150,6 +150,7 @@ uint32_t peer_add(struct totem *t, uint32_t node_id, bool configured);
 bool peer_is_member(const struct totem *t, uint32_t slot);
 uint32_t peers_lowest(const struct totem *t, const struct nodebits *set);	/* by node id */
 enum totem_level peers_level(const struct totem *t, const struct nodebits *set);	/* lowest */
+#define QUARANTINE_NS	(5 * SEC_NS)	/* the first one */
 uint64_t peer_quarantine(struct totem *t, uint32_t slot);	/* returns for how long */
 /* Allocates the memory for the messages of all nodes in the set.  Returns 0 or -ENOMEM. */
 int peers_assemblies(struct totem *t, const struct nodebits *set);
@@ -228,6 +229,7 @@ struct side {			/* this node and the sound peers that count against `without` */
 	uint64_t since_ns;	/* They have answered since then. */
 };
 
+uint64_t outsider_ask_ns(const struct totem *t);	/* between two probes */
 uint64_t probing_ns(const struct totem *t);
 uint64_t slow_rotation_ns(const struct totem *t);
 uint64_t peer_sound_ns(const struct totem *t, uint32_t slot);	/* when it last was sound */
@@ -266,6 +268,17 @@ bool stall_is_over_for(const struct totem *t, uint32_t slot);
 /* outsider.c */
 bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);
 bool peer_is_ignored(const struct totem *t, uint32_t slot);
+void outsider_on_answer(struct totem *t, uint32_t slot);
+/* Whether a node that was kept out must be in the next ring, which lacks a majority without it. */
+bool outsider_is_needed(const struct totem *t, uint32_t slot);
+
+/* probation.c */
+void probation_on_install(struct totem *t);
+void probation_on_answer(struct totem *t, uint32_t slot);
+void probation_on_pause(struct totem *t, uint32_t slot);
+bool probation_needs_probes(const struct totem *t, uint32_t slot);
+bool probation_runs(const struct totem *t, uint32_t slot);
+bool probation_keeps_out(const struct totem *t, uint32_t slot);
 
 /* health.c */
 void health_begin(struct totem *t);	/* a ring was installed */
@@ -298,7 +311,7 @@ void order_stop(struct totem *t);	/* the token is void */
 void order_restart(struct totem *t, uint32_t cut);	/* a term begins */
 void order_on_token(struct totem *t, const struct wire_token *token);
 void order_settle(struct totem *t);
-enum totem_drop order_on_data(struct totem *t, const uint8_t *body, size_t len, bool forward);
+enum totem_drop order_on_data(struct totem *t, const uint8_t *body, size_t len, uint16_t flags);
 void order_first_token(struct totem *t);
 void order_visit(struct totem *t, bool fresh);
 void order_update_aru(struct totem *t, struct ring *ring, struct wire_token *token);
@@ -312,7 +325,7 @@ bool retransmit_take_copy(struct totem *t, const struct wire_token *token);
 
 /* pack.c: the new frames begin with the number seq + 1.  pack_frames() returns their count. */
 uint32_t pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max,
-    bool forward);
+    uint16_t flags);
 void pack_send(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t count);
 bool pack_ready(const struct totem *t);
 
@@ -335,10 +348,11 @@ void window_on_sent(struct totem *t, uint32_t count);
 /* forward.c */
 void forward_choose(struct totem *t);
 /* Whether the new frames of this visit travel along the ring. */
-bool forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token);
+uint16_t forward_flags(const struct totem *t, const struct ring *ring,
+    const struct wire_token *token);
 /* Such a frame has arrived.  It is passed on with the others of its batch. */
 void forward_note(struct totem *t, const struct ring *ring, const struct wire_data *data,
-    size_t len);
+    size_t len, uint16_t flags);
 bool forward_repeats(const struct totem *t, const struct ring *ring);	/* F3 */
 void forward_flush(struct totem *t);
 void forward_mark(struct totem *t, struct wire_token *token);

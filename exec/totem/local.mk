@@ -52,7 +52,8 @@ libtotem_la_SOURCES += exec/totem/membership/gather_status.c
 libtotem_la_SOURCES += exec/totem/membership/merge.c
 libtotem_la_SOURCES += exec/totem/membership/nodes.c
 libtotem_la_SOURCES += exec/totem/membership/number.c
-libtotem_la_SOURCES += exec/totem/membership/outdated.c exec/totem/membership/outsider.c
+libtotem_la_SOURCES += exec/totem/membership/outdated.c exec/totem/membership/outsider.c \
+	exec/totem/membership/probation.c
 libtotem_la_SOURCES += exec/totem/membership/propose.c
 libtotem_la_SOURCES += exec/totem/membership/recovery.c
 libtotem_la_SOURCES += exec/totem/membership/row.c

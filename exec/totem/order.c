@@ -59,7 +59,7 @@ order_restart(struct totem *t, uint32_t cut)
 }
 
 enum totem_drop
-order_on_data(struct totem *t, const uint8_t *body, size_t body_len, bool forward)
+order_on_data(struct totem *t, const uint8_t *body, size_t body_len, uint16_t flags)
 {
 	const size_t len = TOTEM_HEADER_BYTES + body_len;
 	struct wire_data data;
@@ -93,8 +93,8 @@ order_on_data(struct totem *t, const uint8_t *body, size_t body_len, bool forwar
 	memcpy(to + TOTEM_HEADER_BYTES, body, body_len);
 	line_on_frame(t, ring, &data);
 	turn_on_frame(t, &data);
-	if (forward)
-		forward_note(t, ring, &data, len);
+	if ((flags & WIRE_FLAG_FORWARD) != 0)
+		forward_note(t, ring, &data, len, flags);
 	t->stats.data_rx++;
 	totem_trace(t, TOTEM_TRACE_DATA, data.origin, data.seq, len, 0);
 	return TOTEM_ACCEPTED;
@@ -221,7 +221,7 @@ send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t 
 {
 	uint32_t others = token->fcc > t->order.sent_last ? token->fcc - t->order.sent_last : 0;
 	uint32_t allowed = window_allowance(t, ring, token, others);
-	uint32_t count = pack_frames(t, ring, token->seq, allowed, forward_pays(t, ring, token));
+	uint32_t count = pack_frames(t, ring, token->seq, allowed, forward_flags(t, ring, token));
 
 	*ret_before = window_before_token(t, count, others);
 	if (convoy_takes(t, ring, token->seq + 1, count))
@@ -419,6 +419,21 @@ rotation_measure(struct totem *t, uint64_t rotation_ns)
 	window_on_rotation(t, rotation_ns);
 }
 
+/* D1.  A rotation ends when its frames are delivered.  The last of them may follow its token. */
+static void
+flow_end_look(struct totem *t, bool is_idle)
+{
+	struct order *order = &t->order;
+
+	if (order->flow_ns == 0 || !seq_lt(order->flow_seq, t->current->read_seq))
+		return;
+	cs_assert(order->flow_ns >= t->stats.flowed_ns);
+	if (order->flow_is_whole)
+		t->stats.flowed_ns = order->flow_ns;
+	stall_on_rotation(t, order->flow_ns, /* is_open= */ t->app_open, is_idle);
+	order->flow_ns = 0;
+}
+
 /* The token has the frames of one turn of each member since we passed it on. */
 static void
 flow_note(struct totem *t)
@@ -430,14 +445,7 @@ flow_note(struct totem *t)
 		order->flow_ns = order->passed_ns;
 		order->flow_seq = order->token.seq;
 	}
-	if (order->flow_ns == 0 || !seq_lt(order->flow_seq, t->current->read_seq))
-		return;
-	cs_assert(order->flow_ns >= t->stats.flowed_ns);
-	if (order->flow_is_whole)
-		t->stats.flowed_ns = order->flow_ns;
-	stall_on_rotation(t, order->flow_ns, /* is_open= */ t->app_open,
-	    /* is_idle= */ order->flow_is_whole && order->token.seq == order->seq_last);
-	order->flow_ns = 0;
+	flow_end_look(t, order->flow_is_whole && order->token.seq == order->seq_last);
 }
 
 void
@@ -447,6 +455,8 @@ order_settle(struct totem *t)
 
 	forward_flush(t);
 	line_ack_send(t);
+	if (t->state == TOTEM_OPERATIONAL && !t->token_pending)
+		flow_end_look(t, /* is_idle= */ false);
 	if (!t->token_pending || stall_keeps_token(t))
 		return;
 	t->token_pending = false;

@@ -64,7 +64,7 @@ pack_chunk(struct totem *t, enum send_class class, struct buf_writer *out, uint3
 }
 
 uint32_t
-pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max, bool forward)
+pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max, uint16_t flags)
 {
 	size_t size = ring->pack_bytes;
 	const struct totem_ring_id id = circuit_id(ring);
@@ -72,7 +72,7 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 
 	cs_assert(count_max <= TOTEM_SEND_FRAMES_MAX && size > WIRE_DATA_BYTES);
 	t->packed_safe = false;
-	t->packed_forward = forward;
+	t->packed_forward = (flags & WIRE_FLAG_FORWARD) != 0;
 	while (count < count_max && line_has_room(t)) {
 		enum send_class class = next_class(t);
 		struct buf_writer out;
@@ -96,7 +96,7 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 			buf_put_u8(&out, WIRE_CHUNK_PAD);
 		len = TOTEM_HEADER_BYTES + buf_written(&out);
 		frame = store_set_len(&ring->store, seq, len);
-		send_seal(t, frame, len, WIRE_DATA, forward ? WIRE_FLAG_FORWARD : 0);
+		send_seal(t, frame, len, WIRE_DATA, flags);
 		count++;
 	}
 	t->stats.data_tx += count;

@@ -8,7 +8,6 @@
 
 #include "exec/totem/internal.h"
 
-#define QUARANTINE_NS		(5 * SEC_NS)
 #define QUARANTINE_MAX_NS	(160 * SEC_NS)
 /* after so much time without trouble, the next quarantine is a short one again */
 #define QUARANTINE_FORGET_NS	(60 * SEC_NS)

@@ -135,7 +135,7 @@ kept_send(struct totem *t, struct ring *ring)
 		return false;
 	if (order->kept_frames == 0)
 		order->kept_until_ns = t->now_ns + KEPT_NS;
-	count = pack_frames(t, ring, token->seq, KEPT_BURST_MAX, /* forward= */ false);
+	count = pack_frames(t, ring, token->seq, KEPT_BURST_MAX, /* flags= */ 0);
 	pack_send(t, ring, token->seq, count);
 	token->seq += count;
 	token->fcc += count;

@@ -7,8 +7,15 @@
 #include "exec/totem/internal.h"
 
 #define SLOW_ROTATION_NS (1500 * MS_NS)
+#define ASK_PAIR_NS	(250 * US_NS)	/* between probes of outsiders, for each pair */
 
 /* --- grades --- */
+
+uint64_t
+outsider_ask_ns(const struct totem *t)
+{
+	return ns_later(paced_ask_ns(t), paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
+}
 
 /* Five probes fit into this time, unless the ring is large and tolerates little silence. */
 uint64_t
@@ -153,4 +160,10 @@ void
 totem_tie_set(struct totem *t, uint32_t node_id)
 {
 	t->stall.tie_node = node_id;
+}
+
+void
+totem_exclusive_set(struct totem *t, bool is_exclusive)
+{
+	t->stall.is_exclusive = is_exclusive;
 }

@@ -15,6 +15,7 @@
 
 #define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
 #define IDLE_NS		SEC_NS
+#define RECOVERED_NS	(1500 * MS_NS)
 #define SLOW_LIMIT_NS	(25 * SEC_NS)
 
 /* D7.  This node and all its sound peers but that one, even if they are only a half. */
@@ -62,6 +63,9 @@ marks_clear(struct totem *t, enum standing_reason reason)
 void
 stall_restart(struct totem *t)
 {
+	/* D4.  The withheld promises follow at once, because the next outage may be near. */
+	if (t->stall.limits)
+		t->timer[TIMER_WATCH] = t->now_ns;
 	t->stall.since_ns = t->now_ns;
 	marks_clear(t, BY_END_OF_STALL);
 }
@@ -122,6 +126,8 @@ stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idl
 	const struct side prompt = { .without = NO_SLOT, .only_prompt = true };
 
 	t->stall.rotated_ns = t->now_ns;
+	if (serves)
+		t->stall.served_ns = t->now_ns;
 	/* D7.  Without a prompt majority, a verdict needs one unbroken stall. */
 	t->stall.runs = rotation_is_good(t, took_ns) || (serves && !could_have_quorum(t, prompt));
 	if (!t->stall.runs || !is_idle)
@@ -189,6 +195,19 @@ standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 	cs_assert(t->stall.since_ns <= t->stall.marked_ns && t->stall.marked_ns <= t->now_ns);
 }
 
+/* D4.  A member that has relapsed after a recovery is not believed again in that stall. */
+static bool
+has_recovered(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool has_relapsed = peer->standing == STANDING_SICK
+	    && peer->recovered_ns > peer->sick_ns + RECOVERED_NS
+	    && peer->degraded_ns > peer->recovered_ns;
+
+	return peer_grade(t, slot) == GRADE_PROMPT && !has_relapsed
+	    && t->now_ns >= peer->degraded_ns + RECOVERED_NS;
+}
+
 static void
 peer_look(struct totem *t, uint32_t slot)
 {
@@ -200,12 +219,19 @@ peer_look(struct totem *t, uint32_t slot)
 		return;
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return;
+	if (grade != GRADE_PROMPT)
+		peer->degraded_ns = t->now_ns;
+	else if (has_recovered(t, slot))
+		peer->recovered_ns = t->now_ns;
 	/* D6.  A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
 		t->stall.excused_ns = t->now_ns;
 	/* D2.  The member seemed silent only because its first late answers were on their way. */
 	if (answers_delay_is_new(&peer->paths.answers))
 		standing_raise(t, slot, STANDING_SLOW, BY_NEW_DELAY);
+	/* D7.  After an outage of this node, some members answer a little later than the others. */
+	if (t->now_ns < t->stall.isolated_ns + probing_ns(t) / 2)
+		return;
 	/* Version 0.3.0 forgets a sickness at the next sound answer, and all must judge alike. */
 	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT)
 		standing_set(t, slot, STANDING_GOOD, BY_OLD_VERSION);
@@ -231,6 +257,19 @@ stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 	    + ns_later(SLOW_LIMIT_NS, ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
 }
 
+/* D3.  Slow rotations may be the fault of a worse member.  So one that is near and answers most
+ * probes stays until the programs have waited for the whole timeout. */
+static uint64_t
+sick_deadline_ns(const struct totem *t, uint32_t slot)
+{
+	const struct answers *answers = &t->peer[slot].paths.answers;
+	const uint64_t shared_ns = t->stall.marked_ns + span_ns(t);
+
+	if (answers->is_lossy || answers->steady_ns >= QUICK_NS)
+		return shared_ns;
+	return ns_later(shared_ns, t->stall.served_ns + totem_verdict_ns(&t->timing));
+}
+
 static uint64_t
 deadline_ns(const struct totem *t, uint32_t slot)
 {
@@ -240,8 +279,7 @@ deadline_ns(const struct totem *t, uint32_t slot)
 	if (t->peer[slot].standing == STANDING_GOOD)
 		return NEVER;
 	if (peer_grade(t, slot) != GRADE_SLOW)
-		return t->peer[slot].standing == STANDING_SICK ? t->stall.marked_ns + span_ns(t)
-		    : NEVER;
+		return t->peer[slot].standing == STANDING_SICK ? sick_deadline_ns(t, slot) : NEVER;
 	/* D3.  The programs are served again.  Other members may have seen the stall end already,
 	 * and their new promises would outlast a verdict. */
 	if (is_open && runs)
@@ -268,6 +306,7 @@ stall_look(struct totem *t)
 	/* D7.  While too few peers answer, or this node is overloaded, the fault may be ours. */
 	if (is_overloaded || !could_have_quorum(t, side_without(NO_SLOT))) {
 		marks_clear(t, BY_OWN_FAULT);
+		t->stall.isolated_ns = t->now_ns;
 		return;
 	}
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
@@ -348,6 +387,9 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return 0;
+	/* D4.  A member that stays healthy must survive the next fault of another one. */
+	if (has_recovered(t, slot))
+		return length;
 	/* D4.  The member has recovered, and may stay if the ring runs again before it relapses. */
 	if (peer_grade(t, slot) == GRADE_PROMPT)
 		until_ns = ns_later(until_ns, t->now_ns + probing_ns(t));
@@ -414,6 +456,9 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 		return false;
 	grade = peer_grade(t, slot);
 	if (grade == GRADE_PROMPT)
+		return false;
+	/* D5.  It has just had a full promise, so a verdict on one late answer would gain nothing. */
+	if (t->now_ns < peer->recovered_ns + ns_sooner(FELT_NS, t->timing.silence_ns))
 		return false;
 	/* This node has paused for a moment, and must ask before it finds an answer overdue. */
 	if (t->now_ns >= peer->asked_ns + probing_ns(t) / 2 && grade == GRADE_SILENT)

@@ -159,6 +159,15 @@ struct holders {
 	bool answered, stored;		/* at least once */
 };
 
+#define WEIGHT_QUORATE	0x8000u		/* in the weight of a ring */
+
+struct probation {
+	bool has_failed;	/* this daemon has stalled our ring, which went on without it */
+	/* the first and the last of its answers from outside, since that failure or a gap; or 0 */
+	uint64_t stable_ns, answered_ns;
+	uint64_t length_ns;	/* for which it must keep answering; 0: it is not on probation */
+};
+
 struct peer {
 	uint32_t node_id;
 	uint64_t incarnation;	/* 0: the node was never heard */
@@ -174,10 +183,12 @@ struct peer {
 	struct wire_probe withheld;	/* its last probe, if that got no full promise */
 	enum standing standing;	/* only standing_set() changes it */
 	uint64_t sick_ns;	/* when its standing ceased to be good */
+	uint64_t degraded_ns;	/* when a stall last found it not prompt */
+	uint64_t recovered_ns;	/* and when one last found that it had been prompt for a while */
 	uint64_t told_ns, told_until_ns;	/* another node's deadline for it, valid so long */
 	uint32_t teller;		/* the slot of that peer */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
-	uint64_t cleared_ns;	/* when it was first heard, or a verdict on it was withdrawn */
+	uint64_t cleared_ns;	/* when it was first heard, a verdict was withdrawn, or we resumed */
 	uint32_t probes_sent;	/* since it is suspected */
 	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
 	bool ended;		/* this incarnation has left or died */
@@ -196,6 +207,7 @@ struct peer {
 	/* the node delayed the ring, so we ignore it until this time */
 	uint64_t quarantine_until_ns;
 	uint64_t quarantine_ns;		/* length of the last such period; 0: there was none */
+	struct probation probation;
 	bool refused;			/* its port was closed when we last heard about it */
 	enum totem_level level;
 	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
@@ -263,7 +275,8 @@ struct window {			/* in frames */
 };
 
 struct forward {
-	uint64_t busy_until_ns;		/* our line limits us */
+	uint64_t limited_until_ns;	/* our line limits us */
+	uint64_t busy_until_ns;		/* the same for us, or for the origin of a forwarded frame */
 	bool on;			/* our bulk data travels along the ring */
 	uint64_t since_ns, until_ns;	/* that choice holds so long */
 	uint64_t since_frames;		/* that we had sent before */
@@ -271,6 +284,7 @@ struct forward {
 	uint64_t refused_until_ns;	/* a frame was too large for our paths; 0: none */
 	uint32_t count;
 	uint32_t seq[TOTEM_FORWARD_FRAMES_MAX];	/* frames that wait to be passed on */
+	uint16_t flags[TOTEM_FORWARD_FRAMES_MAX];
 };
 
 struct retransmit {
@@ -397,6 +411,9 @@ struct stall {
 	bool blocks;			/* it is not sound */
 	bool blames;			/* it is lossy; members of 0.3.0 want to know that */
 	uint32_t expected_votes;	/* 0: one for each known node */
+	uint64_t isolated_ns;		/* when the fault last may have been ours */
+	uint64_t served_ns;		/* the last rotation that delivered to the programs */
+	bool is_exclusive;		/* at most one partition can be quorate */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };
 

@@ -83,7 +83,8 @@ enum totem_level {
 	TOTEM_LEVEL_BYPASS,	/* 331babee has the bypass, bridges and large rings */
 	TOTEM_LEVEL_BOUNDS,	/* 0.3.0 excludes a member whose losses hold up the ring */
 	TOTEM_LEVEL_DEADLINE,	/* 0.4.0 ends each stall by its deadline */
-	TOTEM_LEVEL_OWN = TOTEM_LEVEL_DEADLINE
+	TOTEM_LEVEL_PROBATION,	/* 0.5.0 keeps a flapping node out until it is stable */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_PROBATION
 };
 
 enum totem_guarantee {
@@ -341,6 +342,7 @@ enum totem_notice {
 	TOTEM_NOTICE_PATH_MTU,
 	TOTEM_NOTICE_LOSSY,	/* node: holds up the ring; value: least time that it is kept out */
 	TOTEM_NOTICE_HELD_UP,	/* the same, for a node that is slow or keeps relapsing */
+	TOTEM_NOTICE_PROBATION,	/* node: flaps; value: time for which it must keep answering */
 	TOTEM_NOTICE_COUNT
 };
 
@@ -551,6 +553,8 @@ void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_
     const uint32_t *votes, size_t count);
 /* Names the node whose half of those votes could get quorum now, or 0 if no half could. */
 void totem_tie_set(struct totem *totem, uint32_t node_id);
+/* Sets whether at most one partition can be quorate.  At first that is not assumed. */
+void totem_exclusive_set(struct totem *totem, bool is_exclusive);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
 /* Returns the version with which a ring with quorum has refused this node, until this node has that

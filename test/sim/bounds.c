@@ -12,6 +12,8 @@
 
 #define HARM_NS		(2 * SEC_NS)
 #define HARM_DRAWS	5u
+#define VERY_SLOW_NS	(900 * MS_NS)	/* for a round trip */
+#define VERY_LOSSY_PPM	100000u		/* of the round trips succeed */
 #define FRAME_TYPE_AT	5u
 
 /* --- the faults --- */
@@ -52,6 +54,7 @@ daemon_start(const struct run *run, struct host *host, enum host_storage storage
 		votes[i] = day_votes(day, i);
 	totem_votes_set(host->totem, day_expected_votes(day), run->sim->node_ids, votes,
 	    day->nodes);
+	totem_exclusive_set(host->totem, day_is_exclusive(day));
 	if (day->quorum == BAD_TIE_BREAKER)
 		totem_tie_set(host->totem, day->breaker + 1);
 	else if (day->quorum == BAD_TWO_NODE || day->quorum == BAD_DEVICE)
@@ -250,6 +253,7 @@ run_play(struct run *run, const struct bad_day *day, uint32_t variant, FILE *sto
 	while (sim->now_ns < run->begun_ns + day->span_ns && sim->check.failed == 0) {
 		faults_step(run);
 		members_check(run);
+		flapping_check(run);
 		waits_check(run);
 		sim_run_for(sim, TICK_NS);
 	}
@@ -308,6 +312,8 @@ harm_is_excused(const struct run *without, uint64_t harm_ns)
 	if (harm_ns <= 2 * (sick->in.delay_ns + sick->in.shared_ns + sick->out.delay_ns
 	    + sick->out.shared_ns))
 		return EXCUSED("the bypass costs a far node two round trips");
+	if (sickness_trip_ns(sick) >= VERY_SLOW_NS || sickness_answered_ppm(sick) < VERY_LOSSY_PPM)
+		return EXCUSED("bound 7 has no time for a very slow or very lossy node");
 	if (without->is_excluded)
 		return EXCUSED("the sick node is excluded without the bypass");
 	return false;
@@ -375,6 +381,7 @@ bad_day_passes(const struct bad_day *day, FILE *story, struct verdict *verdict)
 	bool is_compared;
 
 	verdict->count = 0;
+	verdict->is_unusual = false;
 	if (!run_play(&with, day, 0, story, verdict))
 		return false;
 	is_compared = harm_is_limited(day);

@@ -39,12 +39,14 @@ struct sickness {
 struct bad_day {
 	uint64_t seed;
 	uint64_t draw;			/* changes only the random numbers of the network */
+	bool demands_usual;		/* the usual times, and not only those of the worst case */
 	uint32_t nodes, links;
 	bool bypass;
 	uint64_t silence_ns, span_ns;
 	uint64_t delay_ns, loss_ppm;	/* between all hosts */
 
 	enum bad_quorum quorum;
+	bool has_no_provider;		/* The ring must assume that any side may be quorate. */
 	uint32_t breaker;		/* the tie breaker */
 	uint32_t heavy, extra_votes;	/* that node has so many votes more than one */
 
@@ -77,6 +79,7 @@ enum violation_kind {		/* the most severe first */
 	VIOLATION_RECOVERY,
 	VIOLATION_WAIT,
 	VIOLATION_WAIT_SUM,
+	VIOLATION_FLAPPING,
 	VIOLATION_BYPASS,
 	VIOLATION_KINDS
 };
@@ -98,6 +101,7 @@ struct violation {
 struct verdict {
 	size_t count;
 	struct violation list[VIOLATIONS_MAX];
+	bool is_unusual;		/* a wait has exceeded its usual time */
 	bool is_counted[BAD_CASES_MAX];	/* by the tally, for each case of the day */
 };
 
@@ -113,6 +117,7 @@ void verdict_print(const struct verdict *verdict, const char *prefix);
 
 /* bounds_draw.c */
 struct bad_day bad_day_draw(uint64_t seed);
+struct bad_day bad_day_draw_flapping(uint64_t seed);
 
 /* bounds_script.c */
 /* Each line ends with `end`. */

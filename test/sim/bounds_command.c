@@ -12,12 +12,14 @@
 #include "test/sim/bounds.h"
 
 #define SEEDS		200u
+#define FLAPPING_SEEDS	30u
 #define SCRIPTS		"test/sim/scenarios/bounds/*.day"
 #define EXIT_USAGE	2
 
 static const char usage[] =
     "bounds                         runs the first seeds, and plays all scripts\n"
     "bounds FIRST COUNT             runs these seeds, and prints all their violations\n"
+    "bounds --flapping FIRST COUNT  does so with days on which a node flaps\n"
     "bounds SEED                    prints each event of one seed\n"
     "bounds --write SEED            prints the day of this seed as a script\n"
     "bounds --shrink FILE           prints a smaller script with the same worst violation\n"
@@ -50,16 +52,21 @@ script_of(const char *path)
 
 /* Returns the number of seeds that fail. */
 static uint64_t
-seeds_run(uint64_t first, uint64_t count, FILE *story)
+seeds_run(struct bad_day (*draw)(uint64_t), uint64_t first, uint64_t count, FILE *story)
 {
 	uint64_t failed = 0;
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
-		const struct bad_day day = bad_day_draw(seed);
+		struct bad_day day = draw(seed);
 		struct verdict verdict;
 		char prefix[32];
+		bool passes;
 
-		if (bad_day_passes(&day, story, &verdict))
+		day.demands_usual = draw == bad_day_draw && seed <= SEEDS;
+		passes = bad_day_passes(&day, story, &verdict);
+		if (verdict.is_unusual)
+			printf("A wait exceeds its usual time in seed %" PRIu64 ".\n", seed);
+		if (passes)
 			continue;
 		(void) snprintf(prefix, sizeof prefix, "seed %" PRIu64 ":", seed);
 		verdict_print(&verdict, prefix);
@@ -88,7 +95,7 @@ cases_are_reached(const struct bad_day *day, const char *story, const struct ver
 	return true;
 }
 
-/* Only the script's own draw, which is 0, must reach its cases. */
+/* Only the script's own draw, which is 0, must reach its cases and keep the usual times. */
 static bool
 script_passes(const char *path, uint64_t draw, bool prints_story)
 {
@@ -103,6 +110,7 @@ script_passes(const char *path, uint64_t draw, bool prints_story)
 	if (out == NULL)
 		abort();
 	day.draw = draw;
+	day.demands_usual = draw == 0;
 	passes = bad_day_passes(&day, out, &verdict);
 	if (fclose(out) != 0)
 		abort();
@@ -144,6 +152,7 @@ script_shrink(const char *path)
 	struct bad_day day = script_of(path);
 	struct verdict verdict = { .count = 0 };
 
+	day.demands_usual = true;
 	if (!bad_day_shrink(&day, &verdict)) {
 		(void) fprintf(stderr, "%s passes, so there is nothing to shrink.\n", path);
 		return EXIT_FAILURE;
@@ -167,7 +176,8 @@ option_run(const char *option, const char *value)
 		return script_shrink(value);
 	if (strcmp(option, "--draws") == 0)
 		return scripts_run(1, number_of(value)) > 0 || number_of(value) == 0;
-	return seeds_run(number_of(option), number_of(value), NULL) > 0 || number_of(value) == 0;
+	return seeds_run(bad_day_draw, number_of(option), number_of(value), NULL) > 0
+	    || number_of(value) == 0;
 }
 
 int
@@ -178,18 +188,22 @@ main(int argc, char **argv)
 
 	(void) setvbuf(stdout, NULL, _IOLBF, 0);
 	if (argc == 1) {
-		const uint64_t failed = seeds_run(1, SEEDS, NULL);
+		uint64_t failed = seeds_run(bad_day_draw, 1, SEEDS, NULL);
 
+		failed += seeds_run(bad_day_draw_flapping, 1, FLAPPING_SEEDS, NULL);
 		return failed + scripts_run(0, 0) > 0;
 	}
 	if (argc == 2 && strcmp(argv[1], "--help") == 0)
 		return fputs(usage, stdout) < 0;
 	if (argc == 2)
-		return seeds_run(number_of(argv[1]), 1, stdout) > 0;
+		return seeds_run(bad_day_draw, number_of(argv[1]), 1, stdout) > 0;
 	if (argc == 3 && plays)
 		return !script_passes(argv[2], 0, prints_story);
 	if (argc == 3)
 		return option_run(argv[1], argv[2]);
+	if (argc == 4 && strcmp(argv[1], "--flapping") == 0)
+		return seeds_run(bad_day_draw_flapping, number_of(argv[2]), number_of(argv[3]),
+		    NULL) > 0;
 	if (argc == 5 && plays && strcmp(argv[3], "--draw") == 0)
 		return !script_passes(argv[2], number_of(argv[4]), prints_story);
 	(void) fputs(usage, stderr);

@@ -284,3 +284,35 @@ bad_day_draw(uint64_t seed)
 	day.span_ns = span_draw(&prng, &day);
 	return day;
 }
+
+/* One node flaps for a minute.  Another one may be slightly slow, and a third one may change. */
+struct bad_day
+bad_day_draw_flapping(uint64_t seed)
+{
+	struct prng prng = { seed * UINT64_C(0xe7037ed1a0b428db) };
+	struct bad_day day = { .seed = seed, .links = 1, .delay_ns = 100 * US_NS,
+	    .gap_ns = 300 * MS_NS, .nodes = (uint32_t) dice(&prng, 2, 5) };
+	struct sickness sick = { .node = healthy_draw(&prng, &day) };
+
+	day.silence_ns = dice(&prng, 2000, 7500) * MS_NS;
+	day.bypass = dice_ppm(&prng, 300000);
+	quorum_draw(&prng, &day);
+	day.has_no_provider = day.quorum == BAD_MAJORITY && seed % 8 == 0;
+	sick.outage = (enum outage) dice(&prng, OUTAGE_IN, OUTAGE_PAUSE);
+	sick.outage_ns = dice(&prng, 80, 160) * day.silence_ns / 100;
+	sick.between_ns = dice_scaled(&prng, 300, 12000) * MS_NS;
+	sick.outages = 1 + 45 * SEC_NS / (sick.outage_ns + sick.between_ns);
+	day.sick[day.sick_count++] = sick;
+	day.span_ns = sick.outages * (sick.outage_ns + sick.between_ns) + PROBATION_NS + 4 * SEC_NS;
+	if (day.nodes > 3 && dice_ppm(&prng, 600000)) {
+		sick = (struct sickness) { .node = healthy_draw(&prng, &day) };
+		sick.in.delay_ns = sick.out.delay_ns = dice(&prng, 30, 200) * MS_NS;
+		day.sick[day.sick_count++] = sick;
+	}
+	if (day.nodes > 2 && dice_ppm(&prng, 500000)) {
+		change_draw(&prng, &day);
+		day.ambush = TOTEM_IDLE;
+		day.change_at_ns = dice_scaled(&prng, 500, 45000) * MS_NS;
+	}
+	return day;
+}

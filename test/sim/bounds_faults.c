@@ -124,6 +124,12 @@ votes_of(const struct bad_day *day, uint32_t nodes)
 }
 
 bool
+day_is_exclusive(const struct bad_day *day)
+{
+	return day->quorum != BAD_TWO_NODE && !day->has_no_provider;
+}
+
+bool
 day_has_majority(const struct bad_day *day, uint32_t nodes)
 {
 	return 2 * votes_of(day, nodes) > day_expected_votes(day);

@@ -7,7 +7,6 @@
 #include "test/sim/bounds_run.h"
 
 #define PROVEN_NS	(3 * SEC_NS)	/* after which a loss has shown what it costs */
-#define QUICK_NS	(400 * MS_NS)	/* the longest quick rotation */
 #define CHANGES_PPM	200000u		/* with fewer round trips, a change may miss the deadline */
 
 #define EACH_PATIENT(run, p) \
@@ -412,16 +411,30 @@ lease_fail(struct run *run, uint32_t holder, uint32_t giver)
 	    "node %u has no lease from node %u", holder + 1, giver + 1));
 }
 
-/* A node keeps the leases that give it quorum while no voter is missing. */
+/* The vote of a device needs the leases of the whole ring. */
+static bool
+leases_suffice(const struct bad_day *day, uint32_t givers)
+{
+	return (day->quorum == BAD_DEVICE ? day_has_majority : day_has_quorum)(day, givers);
+}
+
+/* A node keeps quorum, unless the leases that it may lack take that away. */
 static void
 leases_check(struct run *run, const struct host *host)
 {
 	const uint64_t now_ns = host_clock(run->sim, host);
+	uint32_t held = 0, owed = 0;
 
-	for (uint32_t i = 0; i < run->day->nodes; i++)
-		if (totem_lease_ns(host->totem, i + 1) <= now_ns
-		    && !lease_is_excused(run, host->index, i))
-			lease_fail(run, host->index, i);
+	for (uint32_t i = 0; i < run->day->nodes; i++) {
+		if (totem_lease_ns(host->totem, i + 1) > now_ns)
+			held |= 1u << i;
+		else if (!lease_is_excused(run, host->index, i))
+			owed |= 1u << i;
+	}
+	if (owed == 0 || leases_suffice(run->day, held) || !day_has_quorum(run->day, held | owed))
+		return;
+	for (; owed != 0; owed &= owed - 1)
+		lease_fail(run, host->index, (uint32_t) __builtin_ctz(owed));
 }
 
 /* Bound 7.  A node that is free of promises has given no lease that lasts outside its ring. */

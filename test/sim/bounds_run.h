@@ -12,6 +12,7 @@
 #define TICK_NS		(5 * MS_NS)
 #define RESUME_NS	(500 * MS_NS)	/* that a ring may need after an outage */
 #define SLOW_NS		(25 * SEC_NS)	/* for which a slow member may hold up the ring */
+#define QUICK_NS	(400 * MS_NS)	/* the longest quick rotation */
 #define WAITS_MAX	4096u
 
 struct probes {			/* to and from a node behind a slow line */
@@ -41,6 +42,7 @@ struct patient {		/* a node with a sickness */
 	/* These faults in a long stall count until the node is a full member again. */
 	bool has_relapsed, has_held_up, has_lost, is_near_limit;
 	uint64_t near_limit_ns;	/* when a stall was last near the limit of a slow member */
+	uint64_t failures, failure_ns;	/* long waits that ended without it; the last one's start */
 	bool lacks_lease;	/* in this tick, as the holder or the giver */
 	bool is_harmless;	/* its loss had cost no second when another node's fault began */
 };
@@ -75,6 +77,7 @@ uint64_t day_change_ns(const struct bad_day *day);		/* the same for all sick nod
 uint64_t day_deadline_ns(const struct bad_day *day);
 uint32_t day_votes(const struct bad_day *day, uint32_t node);
 uint32_t day_expected_votes(const struct bad_day *day);
+bool day_is_exclusive(const struct bad_day *day);	/* Only one side can be quorate. */
 bool day_has_majority(const struct bad_day *day, uint32_t nodes);
 bool day_has_quorum(const struct bad_day *day, uint32_t nodes);
 uint64_t run_outage_ns(const struct run *run, const struct sickness *sick, uint64_t number);
@@ -90,6 +93,9 @@ void violation_tick(const struct run *run, struct violation *v);	/* it lasts in 
 void members_on_fault(struct run *run, uint32_t node);	/* a short fault or a change begins */
 void members_check(struct run *run);
 bool members_may_be_apart(const struct run *run);
+
+/* bounds_flapping.c */
+void flapping_check(struct run *run);
 
 /* bounds_waits.c: how long programs may wait */
 void waits_check(struct run *run);

@@ -44,6 +44,7 @@ static const char *const states[TOTEM_STATE_COUNT + 1] = {
 static const struct field fields[] = {
 	NUMBER("seed", seed), NUMBER("nodes", nodes), NUMBER("links", links),
 	WORD("bypass", bypass, flags), TIME("silence", silence_ns), TIME("span", span_ns),
+	WORD("no-provider", has_no_provider, flags),
 	TIME("delay", delay_ns), NUMBER("loss-ppm", loss_ppm), TIME("gap", gap_ns),
 	WORD("quorum", quorum, quorums), NODE("tie-breaker", breaker),
 	NODE("heavy-node", heavy), NUMBER("extra-votes", extra_votes),

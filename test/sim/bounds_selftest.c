@@ -55,7 +55,7 @@ main(void)
 {
 	const struct bad_day day = { .seed = 1, .nodes = 5, .links = 1, .silence_ns = 2 * SEC_NS,
 	    .span_ns = 30 * SEC_NS, .delay_ns = 100 * US_NS, .gap_ns = 500 * MS_NS,
-	    .sick_count = 1, .sick[0].node = SICK_NODE };
+	    .demands_usual = true, .sick_count = 1, .sick[0].node = SICK_NODE };
 	struct bad_day small = day;
 	struct verdict verdict;
 

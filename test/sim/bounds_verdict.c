@@ -21,6 +21,7 @@ static const char *const kind_names[VIOLATION_KINDS] = {
 	[VIOLATION_RECOVERY] = "late recovery",
 	[VIOLATION_WAIT] = "wait too long",
 	[VIOLATION_WAIT_SUM] = "sum of waits too long",
+	[VIOLATION_FLAPPING] = "flapping node stalls the ring again",
 	[VIOLATION_BYPASS] = "bypass delays sick node",
 };
 

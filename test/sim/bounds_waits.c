@@ -159,36 +159,63 @@ wait_fail(const struct run *run, const struct host *host, int bound)
 	    run->client[host->index].sent_ns / MS_NS));
 }
 
+/* A wait has exceeded its usual time.  Returns how much longer it may take at worst. */
+static uint64_t
+unusual_note(struct run *run)
+{
+	REACHED("a wait exceeds its usual time");
+	run->verdict->is_unusual = true;
+	return run->day->demands_usual ? 0 : run->day->silence_ns;
+}
+
+static bool
+slowness_explains(const struct run *run, const struct client *client, uint64_t at_ns)
+{
+	const uint64_t since_ns = ns_later(fell_sick_ns(run, client->sent_ns), run->fault_ns);
+	const uint64_t slow_ns = slowness_ns(run, client);
+
+	return slow_ns != 0 && at_ns <= since_ns + day_deadline_ns(run->day) + slow_ns;
+}
+
+/* Whether a wait that ends at this time keeps to the usual times of bounds 2 and 3. */
+static bool
+is_usual(const struct run *run, const struct client *client, uint64_t at_ns)
+{
+	const uint64_t deadline_ns = day_deadline_ns(run->day);
+	const uint64_t since_ns = fell_sick_ns(run, client->sent_ns);
+	const uint64_t extra_ns = on_top_ns(run, client->sent_ns);
+
+	if (at_ns <= since_ns + deadline_ns)
+		return true;
+	if (client->ring_stall_ns > client->sent_ns
+	    && at_ns <= fell_sick_ns(run, client->ring_stall_ns) + deadline_ns)
+		return EXCUSED("a node that starts meets a later stall of the ring");
+	if (at_ns <= since_ns + deadline_ns + extra_ns)
+		return EXCUSED("a stop, or promises from before a reboot, come on top");
+	if (slowness_explains(run, client, at_ns)
+	    && at_ns <= since_ns + SLOW_NS + SEC_NS + extra_ns)
+		return EXCUSED("a slow member holds up the ring");
+	return false;
+}
+
 /* Bounds 2 and 3, for nodes that could have quorum without the sick ones. */
 static void
 deadline_check(struct run *run, const struct host *host)
 {
 	struct client *client = &run->client[host->index];
-	const uint64_t now_ns = run->sim->now_ns, deadline_ns = day_deadline_ns(run->day);
-	const uint64_t since_ns = fell_sick_ns(run, client->sent_ns);
-	const uint64_t extra_ns = on_top_ns(run, client->sent_ns);
-	const uint64_t slow_ns = slowness_ns(run, client);
-	const bool is_slow = slow_ns != 0
-	    && now_ns <= ns_later(since_ns, run->fault_ns) + deadline_ns + slow_ns;
+	const uint64_t now_ns = run->sim->now_ns;
+	uint64_t further_ns;
 
-	if (now_ns <= since_ns + deadline_ns) {
+	if (now_ns <= fell_sick_ns(run, client->sent_ns) + day_deadline_ns(run->day))
 		client->ring_stall_ns = ring_stall_ns(run, host);
-		return;
-	}
-	if (client->ring_stall_ns > client->sent_ns
-	    && now_ns <= fell_sick_ns(run, client->ring_stall_ns) + deadline_ns
-	    && EXCUSED("a node that starts meets a later stall of the ring"))
-		return;
-	if (now_ns <= since_ns + deadline_ns + extra_ns
-	    && EXCUSED("a stop, or promises from before a reboot, come on top"))
-		return;
-	if (is_slow && now_ns <= since_ns + SLOW_NS + SEC_NS + extra_ns
-	    && EXCUSED("a slow member holds up the ring"))
+	if (is_usual(run, client, now_ns))
 		return;
 	if (promise_may_last(run, client->sent_ns)
 	    && EXCUSED("a promise from after the first outage lasts"))
 		return;
-	wait_fail(run, host, is_slow ? 2 : 3);
+	further_ns = unusual_note(run);
+	if (!is_usual(run, client, now_ns - further_ns))
+		wait_fail(run, host, slowness_explains(run, client, now_ns - further_ns) ? 2 : 3);
 }
 
 /* Nodes that need a sick member for their quorum go on when it lets them. */
@@ -200,13 +227,14 @@ needy_check(struct run *run, const struct host *host)
 	const uint64_t since_ns = ns_later(sent_ns, run->fault_ns);
 	const bool is_simple = day->sick_count == 1 && all_must_stay(run)
 	    && (day->sick[0].outages == 0 || day->change == CHANGE_NONE);
+	const uint64_t usual_ns = since_ns + day_deadline_ns(day) + day_change_ns(day);
 
-	if (run->sim->now_ns <= since_ns + day_deadline_ns(day) + day_change_ns(day))
+	if (run->sim->now_ns <= usual_ns)
 		return;
-	if (is_simple && day_has_quorum(day, run_running(run)))
-		wait_fail(run, host, 1);
-	else
+	if (!is_simple || !day_has_quorum(day, run_running(run)))
 		(void) EXCUSED("nodes that could not have quorum wait");
+	else if (run->sim->now_ns > usual_ns + unusual_note(run))
+		wait_fail(run, host, 1);
 }
 
 /* Bound 6.  Under loss the survivors do not hear each other, and only the deadline holds. */

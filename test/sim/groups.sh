@@ -21,6 +21,20 @@ SIM_MISSED=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_S
 	--nodes-min 2 --nodes-max 5 --seconds 20 --jobs 2 --quiet
 [ "${SIM_HALF-}" != second ] || exit 0
 
+# A node that has recovered rejoins at once, and keeps quorum through another one's fault.
+while read -r seed nodes seconds; do
+	SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seed "$seed" --nodes "$nodes" \
+		--seconds "$seconds" --quiet
+done << END
+1300571 4 15
+1300785 2 15
+1302080 4 15
+1303143 4 15
+1304213 2 15
+838879256 8 30
+838879436 6 30
+END
+
 export SIM_MODES=plain
 "$vc" --check-mutants
 "$vc" --times

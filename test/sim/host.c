@@ -703,7 +703,8 @@ host_work(struct sim *sim, struct host *host)
 		taken++;
 	}
 	host->source = NONE;
-	if (host->tx_free_ns > sim->now_ns + BACKLOG_BYTES * US_NS / sim->network.bytes_per_us)
+	if (host->tx_free_ns > sim->now_ns + BACKLOG_BYTES * US_NS / sim->network.bytes_per_us
+	    && !host->hides_backlog)
 		totem_line_busy(host->totem);
 	totem_settle(host->totem, now_ns);
 	host_follow_up(sim, host);

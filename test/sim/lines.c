@@ -10,8 +10,8 @@
  *	           [PORT_PERCENT PORT_KIB]]]]]
  *
  * The distance is that of the last host.  The switch sends with PORT_PERCENT of the hosts' rate.
- * Without arguments the program checks the table of goals, and a port that suddenly becomes very
- * slow.  `lines narrow` checks only that.
+ * Without arguments the program checks the table of goals, a port that suddenly becomes very slow
+ * (`lines narrow`), and that forwarding ends (`lines forwarding`).
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -256,6 +256,27 @@ narrow_is_reached(void)
 	return is_reached;
 }
 
+/* A line that was full for a moment must not keep the senders forwarding. */
+static bool
+forwarding_ends(void)
+{
+	struct sim *sim = ring_start(&(struct setting) { 100000, 3, 3, 0, 50, 0, 100, 8192 });
+	const struct totem_stats *stats = totem_stats(sim->host[1].totem);
+	uint64_t before, later;
+
+	for (uint32_t i = 0; i < sim->node_count; i++)
+		sim->host[i].hides_backlog = true;
+	load_run(sim, SEC_NS);
+	totem_line_busy(sim->host[0].totem);
+	load_run(sim, 5 * SEC_NS);
+	before = stats->data_forward_tx;
+	load_run(sim, SEC_NS);
+	later = stats->data_forward_tx - before;
+	printf("lines forwarding: %" PRIu64 " frames, and later %" PRIu64 "\n", before, later);
+	(void) sim_free(sim);
+	return before > 0 && later == 0;
+}
+
 int
 main(int argc, char **argv)
 {
@@ -266,6 +287,9 @@ main(int argc, char **argv)
 
 	for (size_t i = 0; argc == 1 && i < sizeof goals / sizeof goals[0]; i++)
 		missed |= !is_reached(&goals[i]);
+	if (argc == 2 && strcmp(argv[1], "forwarding") == 0)
+		return forwarding_ends() ? EXIT_SUCCESS : EXIT_FAILURE;
+	missed |= argc == 1 && !forwarding_ends();
 	if (argc == 1 || strcmp(argv[1], "narrow") == 0)
 		return !narrow_is_reached() || missed ? EXIT_FAILURE : EXIT_SUCCESS;
 	for (int i = 1; i < argc && argc <= 9; i++)

@@ -33,7 +33,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	test/sim/cpg/cpg.h test/sim/cpg/ipc.c test/sim/cpg/judge.c test/sim/cpg/ledger.h \
 	test/sim/cpg/lies.c test/sim/cpg/link.c test/sim/cpg/node.c test/sim/cpg/program.c \
 	test/sim/cpg/run.c test/sim/cpg/teller.c test/sim/cpg/trace.c test/sim/cpg/watch.c \
-	test/sim/cpg/wire.c test/sim/cpg/wire.h \
+	test/sim/cpg/flapping.c test/sim/cpg/wire.c test/sim/cpg/wire.h \
 	test/sim/check_c01_order.c test/sim/check_c02_views.c test/sim/check_c03_join_point.c \
 	test/sim/check_c04_leave_point.c test/sim/check_c05_members_only.c \
 	test/sim/check_c06_no_ghosts.c test/sim/check_c07_self_delivery.c \
@@ -158,7 +158,7 @@ check_PROGRAMS += test/sim/bounds test/sim/bounds_selftest
 bounds_sources = test/sim/bounds.c test/sim/bounds.h \
 	test/sim/bounds_draw.c test/sim/bounds_faults.c test/sim/bounds_members.c \
 	test/sim/bounds_run.h test/sim/bounds_script.c test/sim/bounds_shrink.c \
-	test/sim/bounds_verdict.c test/sim/bounds_waits.c
+	test/sim/bounds_flapping.c test/sim/bounds_verdict.c test/sim/bounds_waits.c
 test_sim_bounds_SOURCES = $(bounds_sources) test/sim/bounds_command.c
 test_sim_bounds_LDADD = libsim.la
 test_sim_bounds_selftest_SOURCES = $(bounds_sources) test/sim/bounds_selftest.c

@@ -174,6 +174,25 @@ cable_pass(struct sim *sim, struct cable *cable, const struct frame *frame, uint
 	return true;
 }
 
+/* A queue takes frames in the order of sending.  So the sender's delay is added behind it, or one
+ * late frame would close the receiver's line to all others until it has arrived. */
+static bool
+cables_pass(struct sim *sim, struct cable *out, struct cable *in, const struct frame *frame,
+    uint64_t *at_ns)
+{
+	const uint64_t sent_ns = *at_ns;
+	uint64_t delay_ns;
+
+	if (!cable_pass(sim, out, frame, at_ns))
+		return false;
+	delay_ns = in->bytes_per_ms != 0 ? *at_ns - sent_ns : 0;
+	*at_ns -= delay_ns;
+	if (!cable_pass(sim, in, frame, at_ns))
+		return false;
+	*at_ns += delay_ns;
+	return true;
+}
+
 static void
 network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
     uint32_t lane)
@@ -186,8 +205,7 @@ network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *
 	depart_ns += frame->len * US_NS / n->bytes_per_us;
 	from->tx_free_ns = depart_ns;
 	if (network_filtered(sim, from, to, frame) || dice_ppm(&sim->prng, n->loss)
-	    || !cable_pass(sim, &from->out, frame, &depart_ns)
-	    || !cable_pass(sim, &to->in, frame, &depart_ns)) {
+	    || !cables_pass(sim, &from->out, &to->in, frame, &depart_ns)) {
 		sim->result.count[COUNT_LOST]++;
 		network_lose(sim, from->index, to->index, frame);
 		return;

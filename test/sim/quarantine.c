@@ -241,15 +241,29 @@ quarantine_check(struct sim *sim, const struct host *keeper, const struct host *
 		quarantine_fail(sim, keeper, output, "which is too long");
 }
 
+/* bounds_flapping.c and cpg/flapping.c check the cause. */
+static void
+probation_note(struct sim *sim, struct host *keeper, const struct totem_output *output)
+{
+	record_note(sim, "%u puts %u on probation for %" PRIu64 " ms", keeper->node_id,
+	    output->node, output->value / MS_NS);
+	keeper->apart_until_ns = MAX(keeper->apart_until_ns,
+	    sim->now_ns + MIN(output->value, PROBATION_NS));
+}
+
 void
 quarantine_notice(struct sim *sim, struct host *host, const struct totem_output *output)
 {
 	const struct host *other;
 
+	if (output->notice == TOTEM_NOTICE_PROBATION)
+		probation_note(sim, host, output);
 	/* Without a length, the node only logs the verdict of another one. */
 	if (causes_of(sim, output->notice).name == NULL || output->value == 0)
 		return;
 	host->apart_until_ns = MAX(host->apart_until_ns, sim->now_ns + output->value);
+	if (output->value > FIRST_NS)
+		host->backoff_until_ns = sim->now_ns + output->value;
 	other = network_find(sim, output->node);
 	/* The caller of a calm run brings its own faults and checks. */
 	if (sim->options.calm || other == NULL || host->index >= sim->node_count)

@@ -22,5 +22,7 @@ sweep "$vs" "${SIM_FIRST:-1}" "${SIM_SEEDS_LARGEST:-1}" --nodes-min 64 --nodes-m
 [ "${SIM_HALF-}" != second ] || exit 0
 # Each token of this seed takes four links, and counts as one rotation.
 "$vs" --seed 2110425 --nodes 4 --seconds 15 --quiet
+# A node resumes from a pause, and finds old accusations in its socket.
+"$vs" --seed 481 --nodes 9 --seconds 30 --quiet
 export SIM_MODES=plain
 "$vs" --check-mutants

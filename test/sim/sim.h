@@ -285,6 +285,8 @@ struct host {
 	bool timers_slow;
 	int64_t wall_offset_ns;
 	uint64_t busy_until_ns, timer_at_ns;
+	bool hides_backlog;		/* it never reports that its line is busy */
+	uint64_t backoff_until_ns;	/* the end of its last quarantine that was not a first one */
 	uint64_t apart_until_ns;	/* until then it is kept apart from a node */
 	uint64_t cost_ns;		/* processing time of one datagram */
 	/* network */
@@ -511,6 +513,7 @@ void host_later(struct sim *sim, struct host *host, enum sim_happening kind, uin
 /* quarantine.c */
 void quarantine_look(struct sim *sim);	/* notes which faults hit each host now */
 void quarantine_notice(struct sim *sim, struct host *host, const struct totem_output *output);
+#define PROBATION_NS	(20 * SEC_NS)	/* at most */
 void quarantine_wait(struct sim *sim);	/* runs until no node keeps another one out */
 
 /* holders.c */

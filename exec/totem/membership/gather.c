@@ -155,8 +155,14 @@ gather_ready(struct totem *t)
 void
 gather_invite(struct totem *t)
 {
-	const struct nodebits set = merge_candidates(t);
+	struct nodebits set = merge_candidates(t);
 
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!outsider_is_needed(t, slot))
+			continue;
+		detector_clear(t, slot);
+		nodebits_add(&set, slot);
+	}
 	if (nodebits_within(&set, &t->gather.foreign))
 		return;
 	t->gather.foreign = nodebits_or(t->gather.foreign, set);

@@ -19,7 +19,6 @@
 #include "exec/totem/internal.h"
 
 #define KNOWN_NS	SEC_NS		/* how long the content of a probe counts */
-#define WEIGHT_QUORATE	0x8000u
 
 /* The lowest version in our ring. */
 static uint64_t

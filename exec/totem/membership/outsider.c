@@ -27,6 +27,15 @@ peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
 }
 
+/* Such a node still asks for leases.  So each merge that fails would give it a new promise, for
+ * which the programs wait. */
+static bool
+is_in_our_old_ring(const struct totem *t, uint32_t slot)
+{
+	return !nodebits_has(&t->ours->set, slot)
+	    && nodebits_has(&t->peer[slot].row.ring_members, SELF);
+}
+
 /* Whether the ring would stall again if it took this node in. */
 static bool
 is_still_sick(const struct totem *t, uint32_t slot)
@@ -37,6 +46,8 @@ is_still_sick(const struct totem *t, uint32_t slot)
 	if (answers->is_lossy)
 		return true;
 	if (answers->points > ANSWERS_GAP_POINTS && t->now_ns >= answers->sound_ns + OUTSIDE_NS)
+		return true;
+	if (cause_is_blame(peer->given_up) && is_in_our_old_ring(t, slot))
 		return true;
 	/* No rotation with this node could end a stall of our ring. */
 	if (answers->steady_ns >= slow_rotation_ns(t) && t->ours->member_count > 1)
@@ -63,9 +74,36 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 		return true;
 	if (nodebits_has(&t->ours->set, slot) && !is_blamed)
 		return false;
+	if (probation_keeps_out(t, slot))
+		return !peer_has_stronger_ring(t, slot);
 	is_late = stall_is_over_for(t, slot);
 	if (!is_apart && !is_late && !is_still_sick(t, slot))
 		return false;
 	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed || is_late })
 	    && !peer_has_stronger_ring(t, slot);
+}
+
+/* The first quarantine for a stall ends with a prompt answer.  A later one lasts its full time. */
+void
+outsider_on_answer(struct totem *t, uint32_t slot)
+{
+	struct peer *peer = &t->peer[slot];
+	const bool may_end = cause_is_blame(peer->given_up) && peer->quarantine_ns == QUARANTINE_NS
+	    && totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
+
+	cs_assert(!nodebits_has(&t->ours->set, slot));
+	if (may_end && answer_was_prompt(&peer->paths.answers))
+		peer->quarantine_until_ns = ns_sooner(peer->quarantine_until_ns, t->now_ns);
+	probation_on_answer(t, slot);
+}
+
+bool
+outsider_is_needed(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool was_kept_out = probation_runs(t, slot) || cause_is_blame(peer->given_up);
+
+	if (!was_kept_out || nodebits_has(&t->ours->set, slot) || !peer_mutual(t, slot))
+		return false;
+	return !could_have_quorum(t, (struct side) { .without = slot, .only_members = true });
 }

@@ -259,6 +259,7 @@ recovery_install(struct totem *t)
 			detector_ask(t, slot);
 		}
 	}
+	probation_on_install(t);
 	stall_on_install(t);
 	outdated_installed(t);
 	health_begin(t);

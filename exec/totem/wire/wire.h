@@ -74,6 +74,9 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_COLLECTED = 2048,	/* this JOIN does not go to all (collect.c) */
 	WIRE_FLAG_BOUNDS = 4096,	/* the sender has TOTEM_LEVEL_BOUNDS */
 	WIRE_FLAG_DEADLINE = 8192,	/* the sender has TOTEM_LEVEL_DEADLINE */
+	WIRE_FLAG_PROBATION = 16384,	/* the sender has TOTEM_LEVEL_PROBATION */
+	/* In DATA, with WIRE_FLAG_FORWARD: sending does not limit the origin. */
+	WIRE_FLAG_UNLIMITED = 2048,
 };
 
 /* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose

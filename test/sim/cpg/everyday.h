@@ -60,7 +60,15 @@ struct day_seat {			/* what the witness knows of a device */
 	uint64_t ring_seq, heard_ns;
 };
 
+struct day_flaps {			/* of another host, while both daemons run */
+	bool was_reached, has_broken;
+	uint32_t count;			/* outages that a ring without it has followed */
+	uint64_t broken_ns;		/* when it last was not reached */
+};
+
 struct day_node {
+	struct day_flaps flaps[DAY_NODES_MAX];
+	size_t flaps_periods;		/* its rings that flapping.c has seen */
 	uint32_t votes;			/* in the newest file */
 	bool frozen;			/* Its programs are paused with the daemon. */
 	bool witness_cut, wants_reload, wants_patience, wants_force;
@@ -199,4 +207,8 @@ void progress_ring_late(struct sim *sim, uint32_t host, uint32_t members);
 void progress_ring_denied(struct sim *sim, uint32_t host, uint32_t members);
 /* Whether the last look has checked all nodes that may have quorum. */
 bool progress_is_checked(const struct sim *sim);
+
+/* flapping.c.  Returns the hosts that the keeper reaches, and may keep out. */
+uint32_t flapping_look(struct sim *sim, uint32_t keeper, uint32_t reach);
+void flapping_ring_denied(struct sim *sim, uint32_t keeper, uint32_t members);
 #endif

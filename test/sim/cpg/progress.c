@@ -74,7 +74,7 @@ struct progress {
 	struct member member[DAY_NODES_MAX];
 	struct side side[1u << DAY_NODES_MAX];
 	uint32_t side_count;
-	uint32_t running;
+	uint32_t running, flapping;
 	uint64_t look_ns, least_ns;
 	uint64_t pause_ns;	/* the length of the latest pause of all nodes */
 	uint64_t stored_ns;	/* until when a change of the voters may wait for a disk */
@@ -364,6 +364,7 @@ member_look(struct sim *sim, uint32_t host)
 	uint32_t near = 0, newer = 0;
 
 	reach_look(sim, host);
+	day->progress->flapping |= flapping_look(sim, host, m->reach);
 	givers_look(sim, host);
 	voters_look(sim, host);
 	m->down_ns = sim->host[host].totem == NULL ? sim->now_ns : m->down_ns;
@@ -630,6 +631,8 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 		(void) EXCUSED("progress: a silent node may have a lease");
 	if (is_connected && out && !side->keeps)
 		(void) EXCUSED("progress: a node with an older file is kept out");
+	if (is_connected && (side->hosts & p->flapping) != 0)
+		out = EXCUSED("progress: a flapping node is on probation");
 	if (waits)
 		side->stall_ns = sim->now_ns;
 	side->free_ns = larger(side->free_ns, side->stall_ns);
@@ -689,7 +692,7 @@ progress_look(struct sim *sim)
 	const bool frozen = p->running == 0;
 	uint32_t sure = 0;
 
-	p->running = 0;
+	p->running = p->flapping = 0;
 	p->least_ns = NEVER;
 	p->is_checked = true;
 	p->heirs = day->has_blocks ? blocks_heirs(sim) : 0;
@@ -705,6 +708,7 @@ progress_look(struct sim *sim)
 		p->pause_ns = 0;
 	EACH_HOST(i, day->all)
 		member_look(sim, i);
+	p->is_checked &= p->flapping == 0;
 	for (struct side *side = p->side; side < p->side + p->side_count; side++) {
 		if (side->holds)
 			side_look(sim, side, frozen);
@@ -771,8 +775,10 @@ progress_ring_denied(struct sim *sim, uint32_t host, uint32_t members)
 	if (link_running()->killed || (members & ~m->reach) != 0)
 		return;
 	CHECKED("progress: a new ring with enough votes keeps quorum");
-	if (!day_holds(day_of(sim), members, /* device= */ false))
+	if (!day_holds(day_of(sim), members, /* device= */ false)) {
+		flapping_ring_denied(sim, host, members);
 		return;
+	}
 	if (sim->now_ns <= m->doubt_ns && EXCUSED("progress: doubt after a pause"))
 		return;
 	judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " loses quorum with the new ring of the "

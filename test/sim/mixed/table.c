@@ -58,6 +58,14 @@ totem_outdated_override(struct totem *totem)
 	(void) totem;
 }
 
+/* No release has probation. */
+static void
+totem_exclusive_set(struct totem *totem, bool is_exclusive)
+{
+	(void) totem;
+	(void) is_exclusive;
+}
+
 /* A full path would find the release's own copy. */
 #include "table.h"
 

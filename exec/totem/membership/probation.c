@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Keeps a flapping node out until it is stable (D9).  Each failure of a member stalls the ring for
+ * the failure timeout, so a node that failed soon after its return must first answer for a while.
+ */
+#include "exec/totem/internal.h"
+
+#define LENGTH_MIN_NS	(5 * SEC_NS)
+#define LENGTH_MAX_NS	(20 * SEC_NS)
+#define RELAPSE_NS	(20 * SEC_NS)	/* A node that fails later than this is not flapping. */
+#define GAP_PROBES	3u
+
+static bool
+ring_suffices(const struct totem *t, uint32_t slot, bool may_be_half)
+{
+	return could_have_quorum(t, (struct side) { .without = slot, .only_members = true,
+	    .may_be_half = may_be_half });
+}
+
+/* Probation lasts twice as long as the node was up.  So it doubles when the node passes it, and
+ * then fails in its merge. */
+static uint64_t
+length_ns(const struct probation *p, uint64_t failed_ns)
+{
+	const uint64_t up_ns = ns_later(failed_ns, p->stable_ns) - p->stable_ns;
+
+	return ns_sooner(ns_later(2 * up_ns / SEC_NS * SEC_NS, LENGTH_MIN_NS), LENGTH_MAX_NS);
+}
+
+/* The ring goes on without this member. */
+static void
+loss_note(struct totem *t, struct peer *peer)
+{
+	struct probation *p = &peer->probation;
+	const bool is_silent = peer->left_how == TOTEM_CAUSE_SILENT;
+	const bool has_failed = is_silent || cause_is_blame(peer->left_how)
+	    || peer->standing == STANDING_SICK;
+	const uint64_t failed_ns = ns_sooner(peer->confirmed_ns,
+	    is_silent ? NEVER : t->stall.since_ns);
+	const bool has_just_joined = p->has_failed && failed_ns < p->answered_ns + RELAPSE_NS;
+
+	*p = (struct probation) { .has_failed = has_failed,
+	    .length_ns = has_failed && has_just_joined ? length_ns(p, failed_ns) : 0 };
+}
+
+/* If our ring could not have quorum, the fault may have been ours. */
+void
+probation_on_install(struct totem *t)
+{
+	const struct ring *old = t->forming;
+	const bool could_go_on = ring_suffices(t, NO_SLOT, /* may_be_half= */ true);
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		struct peer *peer = &t->peer[slot];
+		const bool merge_has_failed = peer->standing == STANDING_SICK;
+
+		if (nodebits_has(&t->ours->set, slot))
+			peer->probation.length_ns = 0;
+		else if (peer->ended || !could_go_on)
+			peer->probation = (struct probation) { .has_failed = false };
+		else if (nodebits_has(&old->set, slot))
+			loss_note(t, peer);
+		else if (merge_has_failed && !peer->probation.has_failed)
+			peer->probation = (struct probation) { .has_failed = true };
+	}
+}
+
+static bool
+is_in_gap(const struct totem *t, const struct probation *p)
+{
+	return p->answered_ns == 0
+	    || t->now_ns > p->answered_ns + ns_later(OUTSIDE_NS, GAP_PROBES * outsider_ask_ns(t));
+}
+
+static bool
+has_just_returned(const struct probation *p)
+{
+	return p->has_failed && p->stable_ns != 0 && p->answered_ns < p->stable_ns + RELAPSE_NS;
+}
+
+bool
+probation_needs_probes(const struct totem *t, uint32_t slot)
+{
+	const struct probation *p = &t->peer[slot].probation;
+
+	return p->length_ns != 0 || has_just_returned(p);
+}
+
+void
+probation_on_answer(struct totem *t, uint32_t slot)
+{
+	struct probation *p = &t->peer[slot].probation;
+	const bool follows_gap = is_in_gap(t, p);
+
+	/* The node has failed again before its merge was complete. */
+	if (follows_gap && has_just_returned(p))
+		p->length_ns = ns_later(p->length_ns, length_ns(p, p->answered_ns));
+	if (follows_gap)
+		p->stable_ns = t->now_ns;
+	p->answered_ns = t->now_ns;
+	cs_assert(p->length_ns <= LENGTH_MAX_NS && (p->has_failed || p->length_ns == 0));
+	if (follows_gap && probation_keeps_out(t, slot))
+		totem_notify(t, TOTEM_NOTICE_PROBATION, t->peer[slot].node_id, p->length_ns);
+}
+
+/* A pause of this node is no gap. */
+void
+probation_on_pause(struct totem *t, uint32_t slot)
+{
+	struct probation *p = &t->peer[slot].probation;
+
+	if (p->answered_ns != 0 && !peer_is_member(t, slot))
+		p->answered_ns = t->now_ns;
+}
+
+/* A gap between the end of the probation and the merge starts it again. */
+bool
+probation_runs(const struct totem *t, uint32_t slot)
+{
+	const struct probation *p = &t->peer[slot].probation;
+
+	if (p->length_ns == 0)
+		return has_just_returned(p) && is_in_gap(t, p);
+	return is_in_gap(t, p) || t->now_ns < p->stable_ns + p->length_ns;
+}
+
+/* Two quorate rings must merge at once, as after forced quorum.  A node that has just returned may
+ * not know yet that its quorum has ended. */
+static bool
+may_be_quorate(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool has_own_ring = !nodebits_has(&peer->row.ring_members, SELF);
+	const bool is_settled = !is_in_gap(t, &peer->probation)
+	    && peer->probation.answered_ns >= peer->probation.stable_ns + OUTSIDE_NS;
+
+	if (!t->stall.is_exclusive)
+		return true;
+	return has_own_ring && is_settled && peer->weight >= WEIGHT_QUORATE;
+}
+
+/* A member that has restarted knows of no probation, and must not have to choose between us. */
+static bool
+is_proposed_by_member(const struct totem *t, uint32_t slot)
+{
+	for (uint32_t i = 1; i < t->peer_count && t->state == TOTEM_GATHER; i++) {
+		const struct row *row = &t->peer[i].row;
+		const bool gathers = nodebits_has(&t->ours->set, i) && peer_row_fresh(t, i);
+
+		if (gathers && nodebits_has(&row->proposed, slot))
+			return true;
+	}
+	return false;
+}
+
+/* Rings merge as a whole, so that node would have to wait too. */
+static bool
+has_stable_fellow(const struct totem *t, uint32_t slot)
+{
+	for (uint32_t i = 1; i < t->peer_count; i++) {
+		const bool is_fellow = nodebits_has(&t->peer[slot].row.ring_members, i)
+		    && nodebits_has(&t->peer[i].row.ring_members, slot)
+		    && !nodebits_has(&t->ours->set, i) && peer_row_fresh(t, i);
+
+		if (is_fellow && !probation_runs(t, i))
+			return true;
+	}
+	return false;
+}
+
+bool
+probation_keeps_out(const struct totem *t, uint32_t slot)
+{
+	if (!probation_runs(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_PROBATION)
+		return false;
+	if (peer_is_member(t, slot) || is_proposed_by_member(t, slot))
+		return false;
+	/* A half that has not synchronised may still be refused the vote of its device. */
+	if (!ring_suffices(t, slot, /* may_be_half= */ t->app_open))
+		return false;
+	if (t->quorum == TOTEM_INQUORATE)
+		return false;
+	return !may_be_quorate(t, slot) && !has_stable_fellow(t, slot);
+}
