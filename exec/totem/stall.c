@@ -457,7 +457,7 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	grade = peer_grade(t, slot);
 	if (grade == GRADE_PROMPT)
 		return false;
-	/* D5.  It has just had a full promise, so a verdict on one late answer would gain nothing. */
+	/* D5.  It has just had a full promise, so a verdict on one late answer gains nothing. */
 	if (t->now_ns < peer->recovered_ns + ns_sooner(FELT_NS, t->timing.silence_ns))
 		return false;
 	/* This node has paused for a moment, and must ask before it finds an answer overdue. */

@@ -188,7 +188,7 @@ struct peer {
 	uint64_t told_ns, told_until_ns;	/* another node's deadline for it, valid so long */
 	uint32_t teller;		/* the slot of that peer */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
-	uint64_t cleared_ns;	/* when it was first heard, a verdict was withdrawn, or we resumed */
+	uint64_t cleared_ns;	/* when it was first heard, a verdict ended, or we resumed */
 	uint32_t probes_sent;	/* since it is suspected */
 	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
 	bool ended;		/* this incarnation has left or died */
@@ -276,7 +276,7 @@ struct window {			/* in frames */
 
 struct forward {
 	uint64_t limited_until_ns;	/* our line limits us */
-	uint64_t busy_until_ns;		/* the same for us, or for the origin of a forwarded frame */
+	uint64_t busy_until_ns;		/* the same, or for the origin of a forwarded frame */
 	bool on;			/* our bulk data travels along the ring */
 	uint64_t since_ns, until_ns;	/* that choice holds so long */
 	uint64_t since_frames;		/* that we had sent before */

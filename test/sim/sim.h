@@ -286,7 +286,7 @@ struct host {
 	int64_t wall_offset_ns;
 	uint64_t busy_until_ns, timer_at_ns;
 	bool hides_backlog;		/* it never reports that its line is busy */
-	uint64_t backoff_until_ns;	/* the end of its last quarantine that was not a first one */
+	uint64_t backoff_until_ns;	/* the end of its last repeated quarantine */
 	uint64_t apart_until_ns;	/* until then it is kept apart from a node */
 	uint64_t cost_ns;		/* processing time of one datagram */
 	/* network */

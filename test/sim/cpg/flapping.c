@@ -27,13 +27,14 @@ left_out_find(struct sim *sim, uint32_t keeper)
 {
 	const struct history *h = &sim->history;
 	size_t *at = &day_of(sim)->node[keeper].flaps_periods;
+	const struct proc *p;
 	uint32_t left_out = 0;
 
 	if (sim->host[keeper].totem == NULL) {
 		*at = 0;
 		return 0;
 	}
-	for (const struct proc *p = &h->proc[sim->host[keeper].proc]; *at < p->period_count; ++*at) {
+	for (p = &h->proc[sim->host[keeper].proc]; *at < p->period_count; ++*at) {
 		const struct ring *ring = &h->ring[p->period[*at].ring];
 		uint32_t members = 0;
 
