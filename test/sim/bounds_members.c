@@ -126,6 +126,17 @@ relapses(const struct run *run, struct patient *patient)
 	    >= ns_sooner(patient->series_ns, stall_begun_ns(run)) + run->day->silence_ns;
 }
 
+/* In a pair, a loss towards one node is also a loss from the other.  Bound 3 limits the wait for
+ * that, so the stall of either node counts. */
+static bool
+pair_has_stalled(const struct run *run, const struct sickness *sick)
+{
+	const uint64_t sent_ns = run->client[sick->node].sent_ns;
+
+	return run->day->nodes == 2 && sent_ns != 0
+	    && run->sim->now_ns >= sent_ns + run->day->silence_ns;
+}
+
 /* Only a member that answers everything has the time of bound 2. */
 static bool
 holds_up(const struct run *run, const struct patient *patient)
@@ -135,7 +146,7 @@ holds_up(const struct run *run, const struct patient *patient)
 	if (sickness_trip_ns(sick) == 0)
 		return false;
 	if (patient->dropped_ns >= stall_begun_ns(run) || sickness_answered_ppm(sick) < MILLION)
-		return stall_has_lasted(run, run->day->silence_ns);
+		return stall_has_lasted(run, run->day->silence_ns) || pair_has_stalled(run, sick);
 	return stall_has_lasted(run, SLOW_NS);
 }
 
