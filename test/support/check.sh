@@ -11,6 +11,8 @@
 test_count=0
 test_failed=0
 test_failures=
+# A client in a network namespace of a test must not find an installed daemon.
+export COROSYNC_SOCKET_DIR=
 
 note() { echo "# $*"; }
 
