@@ -61,6 +61,7 @@ cluster_tests += test/cluster/python.test test/cluster/replicatool.test
 EXTRA_DIST += test/cluster/python.bash
 cluster_tests += test/cluster/client_unit.test test/cluster/recipes.test
 cluster_tests += test/cluster/socket_files.test
+cluster_tests += test/cluster/sam_hang.test
 EXTRA_DIST += test/cluster/contained.py test/cluster/recipes.bash
 cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test test/cluster/outdated.test

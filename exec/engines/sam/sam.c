@@ -3,7 +3,8 @@
  *
  * The sam engine: it shows the processes of this node that libsam supervises as the keys
  * resources.process.PID.*, where PID is the supervisor, and tells the supervisors whether there is
- * quorum.  It decides nothing, and has no state on the ring.
+ * quorum, and how long they should wait for an answer.  It decides nothing, and has no state on the
+ * ring.
  */
 #include <errno.h>
 #include <stddef.h>
@@ -20,6 +21,7 @@
 #include "exec/base/text.h"
 
 #define PREFIX		"resources.process."
+#define TIMEOUT_PREFIX	"runtime.patience."
 #define KEPT_MAX	64u		/* failed processes whose keys stay */
 /* What the first version of libsam sends. */
 #define PROCESS_BYTES	offsetof(struct sam_wire_process, question)
@@ -36,6 +38,7 @@ struct sam {
 	const struct cs_host_ops *ops;
 	const struct cs_store_ops *store;
 	LIST_HEAD(, supervisor) supervisors;
+	uint64_t track_id;
 	bool quorum_known;		/* the ring was synchronised since the start */
 	bool quorate;
 	bool leaving;			/* the daemon is ending, and the supervisors go on */
@@ -212,13 +215,52 @@ sam_conn_close(void *instance, struct cs_conn *conn)
 }
 
 static void
+number_get(const struct sam *sam, const char *key, void *number, size_t size)
+{
+	struct cs_value value;
+
+	if (sam->store->get(sam->host, key, &value) == 0 && value.len == size)
+		memcpy(number, value.data, size);
+}
+
+/* runtime.config.totem.silence_timeout would stay too long for a while after patience has ended. */
+static uint32_t
+timeout_get(const struct sam *sam)
+{
+	uint64_t until = 0;
+	uint32_t ms = 0;
+
+	number_get(sam, CS_KEY_PATIENCE_UNTIL, &until, sizeof until);
+	number_get(sam, until != 0 ? CS_KEY_PATIENCE_LONG : CS_KEY_PATIENCE_USUAL, &ms, sizeof ms);
+	return ms;
+}
+
+static void
 quorum_tell(const struct sam *sam, const struct supervisor *supervisor)
 {
-	struct sam_wire_quorum quorum = { .quorate = sam->quorate };
+	struct sam_wire_quorum quorum = { .quorate = sam->quorate, .timeout_ms = timeout_get(sam) };
 	const struct iovec iov = { .iov_base = &quorum, .iov_len = sizeof quorum };
 
 	if (sam->quorum_known && supervisor->pid != 0)
 		(void) sam->ops->event(sam->host, supervisor->conn, SAM_EVENT_QUORUM, &iov, 1);
+}
+
+static void
+quorum_tell_all(const struct sam *sam)
+{
+	const struct supervisor *supervisor;
+
+	LIST_FOREACH(supervisor, &sam->supervisors, link)
+		quorum_tell(sam, supervisor);
+}
+
+static void
+ping_answer(const struct sam *sam, const struct supervisor *supervisor)
+{
+	struct sam_wire_pong pong = { .confirmed = sam->ops->quorum(sam->host)->quorate };
+	const struct iovec iov = { .iov_base = &pong, .iov_len = sizeof pong };
+
+	(void) sam->ops->event(sam->host, supervisor->conn, SAM_EVENT_PONG, &iov, 1);
 }
 
 static void
@@ -279,6 +321,10 @@ sam_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 
 	if (record->function == SAM_RECORD_PROCESS && record->len >= PROCESS_BYTES)
 		return process_take(sam, supervisor, record);
+	if (record->function == SAM_RECORD_PING) {
+		ping_answer(sam, supervisor);
+		return 0;
+	}
 	if (record->function != SAM_RECORD_END || record->len < sizeof(struct sam_wire_end))
 		return -EBADMSG;
 	end_take(sam, supervisor, record);
@@ -299,14 +345,19 @@ static void
 sam_quorum(void *instance, const struct cs_quorum *quorum)
 {
 	struct sam *sam = instance;
-	struct supervisor *supervisor;
 
 	if (sam->quorum_known && sam->quorate == quorum->quorate)
 		return;
 	sam->quorum_known = true;
 	sam->quorate = quorum->quorate;
-	LIST_FOREACH(supervisor, &sam->supervisors, link)
-		quorum_tell(sam, supervisor);
+	quorum_tell_all(sam);
+}
+
+static void
+sam_timeout_changed(void *instance, const struct cs_store_change *change)
+{
+	(void) change;
+	quorum_tell_all(instance);
 }
 
 static int
@@ -324,12 +375,19 @@ static int
 sam_init(struct cs_host *host, void **ret_instance)
 {
 	struct sam *sam = calloc(1, sizeof *sam);
+	int r;
 
 	if (sam == NULL)
 		return -ENOMEM;
 	sam->host = host;
 	sam->ops = cs_host_ops(host);
 	sam->store = sam->ops->store(host);
+	r = sam->store->track(host, TIMEOUT_PREFIX, CS_STORE_ALL_EVENTS | CS_STORE_PREFIX,
+	    &sam->track_id);
+	if (r < 0) {
+		free(sam);
+		return r;
+	}
 	LIST_INIT(&sam->supervisors);
 	/* If the daemon runs already, quorum() is only called at the next change. */
 	sam->quorum_known = sam->ops->is_active(host);
@@ -346,6 +404,7 @@ sam_exit(void *instance)
 	for (size_t i = 0; i < KEPT_MAX; i++)
 		if (sam->kept[i] != 0)
 			keys_remove(sam, sam->kept[i]);
+	(void) sam->store->untrack(sam->host, sam->track_id);
 	free(sam);
 }
 
@@ -384,6 +443,7 @@ const struct cs_engine cs_engine_descriptor = {
 	.confchg = sam_confchg,
 	.size = sizeof(struct cs_engine),
 	.flags = CS_ENGINE_ALWAYS | CS_ENGINE_LOCAL,
+	.changed = sam_timeout_changed,
 	.quorum = sam_quorum,
 	.leave = sam_leave,
 };
