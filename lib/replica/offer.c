@@ -275,9 +275,11 @@ flight_bytes(const struct asker *asker)
 }
 
 static bool
-window_is_full(const struct asker *asker)
+window_is_full(const struct core *core, const struct asker *asker)
 {
-	return asker->offset >= asker->want.total || flight_bytes(asker) >= asker->pace.window;
+	const uint64_t needed = flight_bytes(asker) + pace_piece_bytes(core, &asker->pace);
+
+	return asker->offset >= asker->want.total || needed > asker->pace.window;
 }
 
 /* Only a full window shows how much the network carries. */
@@ -285,7 +287,7 @@ static void
 stream_advance(const struct core *core, struct asker *asker, size_t bytes, uint64_t now_ns)
 {
 	asker->offset += bytes;
-	if (window_is_full(asker))
+	if (window_is_full(core, asker))
 		pace_sent(core, &asker->pace, flight_bytes(asker), asker->offset, now_ns);
 }
 
@@ -293,10 +295,12 @@ static uint8_t *
 draft_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t now_ns)
 {
 	const struct transfer piece = { .to = asker->want.to, .offset = asker->offset };
-	const size_t bytes = pace_piece_bytes(core, &asker->pace, flight_bytes(asker));
+	const size_t bytes = pace_piece_bytes(core, &asker->pace);
 	uint8_t *data = transfer_put(at, &piece);
 
-	if (asker->want.serial != 0 || window_is_full(asker) || core->settings.snapshot_peek == NULL
+	if (asker->want.serial != 0 || window_is_full(core, asker))
+		return NULL;
+	if (core->settings.snapshot_peek == NULL
 	    || !core->settings.snapshot_peek(core, asker->offset, data, bytes))
 		return NULL;
 	stream_advance(core, asker, bytes, now_ns);
@@ -329,12 +333,12 @@ piece_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t 
 	    .serial = snapshot->serial, .total = snapshot->total,
 	    .offset = has_begun ? least(asker->offset, snapshot->total) : 0 };
 	const uint64_t drafted = most(least(asker->want.drafted, piece.total), piece.offset);
-	size_t bytes = pace_piece_bytes(core, &asker->pace, flight_bytes(asker));
+	size_t bytes = pace_piece_bytes(core, &asker->pace);
 	uint64_t sum;
 
 	if (piece.offset == 0 || asker->want.total == 0)
 		return single_write(core, asker, &piece, at, now_ns);
-	if (piece.offset == piece.total || window_is_full(asker))
+	if (piece.offset == piece.total || window_is_full(core, asker))
 		return NULL;
 	piece.summed = least(drafted - piece.offset, core->settings.piece_bytes)
 	    / WIRE_PIECE_UNIT * WIRE_PIECE_UNIT;

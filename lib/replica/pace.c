@@ -7,6 +7,7 @@
 #include "lib/replica/parts.h"
 
 #define WINDOW_BYTES_FIRST	(4 * PACE_BYTES_MIN)
+#define SMALL_WINDOW_BYTES	(64 * PACE_BYTES_MIN)
 #define PIECES_PER_WINDOW	4
 #define DELAY_NS_MAX		(50 * MS_NS)
 #define DELAYS_PER_LEASE	16
@@ -24,13 +25,15 @@ pace_delay_ns(const struct core *core)
 	return least(core->lease.length_ns / DELAYS_PER_LEASE, DELAY_NS_MAX);
 }
 
+/* Each message costs CPU time on all nodes, so a small window has fewer pieces. */
 size_t
-pace_piece_bytes(const struct core *core, const struct pace *pace, uint64_t flight_bytes)
+pace_piece_bytes(const struct core *core, const struct pace *pace)
 {
-	const uint64_t room = pace->window - least(flight_bytes, pace->window);
-	const uint64_t units = least(pace->window / PIECES_PER_WINDOW, room) / PACE_BYTES_MIN;
+	const uint64_t count = pace->window < SMALL_WINDOW_BYTES ? 2 : PIECES_PER_WINDOW;
 
-	return (size_t) least(most(units, 1) * PACE_BYTES_MIN, core->settings.piece_bytes);
+	assert(pace->window >= PACE_BYTES_MIN && pace->window % PACE_BYTES_MIN == 0);
+	return (size_t) least(most(pace->window / count, PACE_BYTES_MIN),
+	    core->settings.piece_bytes);
 }
 
 void
@@ -57,7 +60,11 @@ pace_acknowledged(const struct core *core, struct pace *pace, uint64_t end, uint
 		return;
 	pace->base_ns = least(pace->base_ns, trip_ns);
 	target_ns = least(pace->base_ns + pace_delay_ns(core), trip_ns_max);
+	/* A path that is slow by itself must still carry the transfer. */
+	target_ns = most(target_ns, pace->base_ns + pace_delay_ns(core) / 4);
 	window = pace->flight_bytes * target_ns / trip_ns;
+	/* One long round trip may be a pause of a process. */
+	window = most(window, pace->flight_bytes / 2);
 	/* A flood of commands fills the queues by itself, and must not starve the transfer. */
 	if (trip_ns < trip_ns_max)
 		window = most(window, core->offer.command_bytes - pace->command_bytes);

@@ -226,7 +226,7 @@ uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at, ui
 void pace_begin(struct pace *pace);
 /* By so much may a transfer delay other messages. */
 uint64_t pace_delay_ns(const struct core *core);
-size_t pace_piece_bytes(const struct core *core, const struct pace *pace, uint64_t flight_bytes);
+size_t pace_piece_bytes(const struct core *core, const struct pace *pace);
 /* Times the round trip of the message that ends at `end`, unless another one is being timed. */
 void pace_sent(const struct core *core, struct pace *pace, uint64_t flight_bytes, uint64_t end,
     uint64_t now_ns);

@@ -141,7 +141,7 @@ mutant 1 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
 REPLICA_MISTAKE=thin-link
 mutant 1 "a transfer ignores its window" "transfer" offer \
-    ' || flight_bytes(asker) >= asker->pace.window' ''
+    ' || needed > asker->pace.window' ''
 mutant 1 "the window of a transfer ignores the delay" "transfer" pace \
     'pace->flight_bytes * target_ns / trip_ns' 'NEVER'
 mutant 1 "the window of a transfer does not grow" "transfer" pace \
