@@ -105,14 +105,22 @@ mutant - "a late rival stops at once" "rivals" view \
     'core->is_rival && asks_again' 'false'
 mutant - "the runs behind the last meeting are dropped" "a fork" lineage \
     'run[0].end < lineage->met ? 0 : WIRE_RUNS / 2' '0'
+mutant - "a term is promised twice" "a promised term" round \
+    'head->term > core->promised;' 'head->term >= core->promised;'
+mutant - "the first start does not wait for all nodes" "absent nodes" election \
+    'round_count(round, HELLO_WHOLE) < round->hello_count' 'false'
+mutant - "voters are weighted without an absent one's support" "weights" election \
+    'verdict->founds || voters_all_have(last, TRAIT_BY_NODES)' 'true'
+mutant - "an absent node leaves the tie to the newest voter" "weights" election \
+    'next.count > nodes && present_nodes < nodes' 'false'
 
 driver=mistakes
-mutant 11 "logs of one history are not compared" "fork|silence|advice" lineage \
+mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant 1 "the younger history wins" "majority" election \
+mutant 14 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
-mutant 8 "a start forgets that commands may have been applied" "skip" durable \
+mutant 15 "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
 REPLICA_MISTAKE=skip-rolled-back
 mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \
@@ -126,9 +134,9 @@ mutant 1 "each skip needs --force" "refusal" refusals \
 REPLICA_MISTAKE=crash
 mutant 1 "one record skips a command" "record" suspect \
     'return voters_are_majority(voters, count);' 'return count > 0;'
-mutant 1 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
+mutant 2 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
-mutant 4 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
+mutant 1 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 REPLICA_MISTAKE=old-history
 mutant 1 "an empty replica ignores the history of its node" "loss" view \
@@ -137,47 +145,47 @@ REPLICA_MISTAKE=old-history-chosen
 mutant 1 "a restart does not end the wait for another history" "progress" view \
     'round_count(&core->round, HELLO_RESTART) > 0' 'false'
 REPLICA_MISTAKE=deployment
-mutant 1 "the majority is counted among processes" "nodes" election \
+mutant 2 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
 REPLICA_MISTAKE=thin-link
-mutant 1 "a transfer ignores its window" "transfer" offer \
+mutant 2 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
-mutant 1 "the window of a transfer ignores the delay" "transfer" pace \
+mutant 2 "the window of a transfer ignores the delay" "transfer" pace \
     'pace->flight_bytes * target_ns / trip_ns' 'NEVER'
-mutant 1 "the window of a transfer does not grow" "transfer" pace \
+mutant 2 "the window of a transfer does not grow" "transfer" pace \
     'pace->flight_bytes * target_ns / trip_ns' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
-mutant 15 "a restore waits for all replicas" "restore" view \
+mutant 17 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
-mutant 19 "new directories begin as LOST without the last node" "loss" election \
+mutant 7 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
-mutant 6 "a restart goes on from the first answer" "loss" election \
+mutant 1 "a restart goes on from the first answer" "loss" election \
     'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
     'restarter != NULL ? round->hello[0] : best;'
 
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
-mutant 33 "the end of one replica makes a restart necessary" "progress" election \
+mutant 6 "the end of one replica makes a restart necessary" "progress" election \
     'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules)' \
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
-lost="one order|once|sender's order"
-mutant 36 "a delivered command counts as committed" "$lost" view \
+lost="one order|once|sender's order|nodes"
+mutant 2 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
-mutant 81 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
+mutant 68 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
     'return 2 * weight > voters_total' 'return 2 * weight >= voters_total'
-mutant 11 "a majority of empty replicas starts" "$lost" election \
+mutant 128 "a majority of empty replicas starts" "$lost" election \
     'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
-mutant 37 "a replica that returns keeps the commands that only it has" "$lost" fetch \
+mutant 53 "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
     'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
 mutant 1 "a command that was sent is reported as not applied" "outcome" requests \
     'request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED' 'REPLICA_NOT_APPLIED'
-mutant 1 "a barrier ends before the commands in front of it" "real time" requests \
+mutant 2 "a barrier ends before the commands in front of it" "real time" requests \
     '	} else if (core->status_changed) {' '	} else if (core->requests.unsent != NULL
 	    && core->requests.unsent == STAILQ_FIRST(&core->requests.open)
 	    && core->requests.unsent->head.len == WIRE_BARRIER) {
@@ -191,24 +199,24 @@ mutant 3 "a draft counts without its sums" "snapshot" fetch \
     'if (sum == ' 'if (true || '
 mutant 2 "a new leader does not wait for the last one" "one leader" lease \
     'now_ns < lease->others_ns || ' ''
-mutant 10 "the lease counts from the arrival of the echoes" "one leader" lease \
+mutant 12 "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant 1 "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
-mutant 1 "a leader releases the others before changed()" "one leader" lease \
+mutant 502 "a leader releases the others before changed()" "one leader" lease \
     'if (lease->notice == NOTICE_NONE)' 'if (true)'
 export REPLICA_NODES=yes
-mutant 1 "an absent node loses its slot to a second replica" "nodes" election \
+mutant 2 "an absent node loses its slot to a second replica" "nodes" election \
     'has_room && is_absent &&' 'false &&'
-mutant 1 "half of the nodes win a tie" "nodes" voters \
+mutant 34 "half of the nodes win a tie" "nodes" voters \
     'return 2 * nodes.count > voters->weighted_nodes;' 'return true;'
 REPLICA_KIND=1
-mutant 1 "an older replica blocks weighted voters" "progress" round \
+mutant 94 "an older replica blocks weighted voters" "progress" round \
     '!round->rules->nodes && round_elects_weighted(core)' 'false'
 REPLICA_KIND=0
 unset REPLICA_NODES
 REPLICA_LARGE=yes
-mutant 2 "a late answer does not lengthen the next round" "rest|progress" round \
+mutant 4 "a late answer does not lengthen the next round" "rest|progress" round \
     'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
 mutant 1 "each leader beats at times of its own" "rest" lease \
     'now_ns - now_ns % interval_ns' 'now_ns'
@@ -218,17 +226,17 @@ REPLICA_LARGE=no
 export REPLICA_SLOW=yes
 mutant 1 "only bytes limit the backlog" "backlog" backlog \
     'if (backlog->ahead >= backlog->window) {' 'if (false) {'
-mutant 2 "a slow sender waits for its own program" "service" backlog \
+mutant 8 "a slow sender waits for its own program" "service" backlog \
     'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
 mutant 1 "a slow majority counts as behind" "harm" backlog \
     'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
-mutant 2 "a replica behind the majority keeps the lead" "report" backlog \
+mutant 6 "a replica behind the majority keeps the lead" "report" backlog \
     'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
-mutant 2 "a slow leader gives up its lease at once" "harm" backlog \
+mutant 6 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
-mutant 2 "an old backlog stops all commands" "service" backlog \
+mutant 8 "an old backlog stops all commands" "service" backlog \
     'if (backlog->earned < price)' 'if (true)'
-mutant 3 "a committed barrier has no timeout" "timeout" requests \
+mutant 2 "a committed barrier has no timeout" "timeout" requests \
     'if (request->head.len != WIRE_BARRIER)' ''
 mutant 1 "a donor keeps the entries of a long replay" "replay" backlog \
     'backlog->stale = backlog->aging;' ''
@@ -238,9 +246,9 @@ mutant 1 "only bytes cause a compaction" "replay" backlog \
 unset REPLICA_SLOW
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
-mutant 2 "a replica acknowledges before the sync" "$lost" durable \
+mutant 7 "a replica acknowledges before the sync" "$lost" durable \
     'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
-mutant 8 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
+mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
     'return files->sync(files->context, NULL);' 'return 0;'
 mutant 1 "a restart forgets the promises to the leader" "one leader" durable \
     'core->disk.owed_ns = ' ''
@@ -250,16 +258,12 @@ mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable 
 mutant 1 "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
     durable 'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
 REPLICA_KIND=0
-mutant 803 "the longest log wins, whatever its term" "$lost" rivals \
+mutant 381 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
-mutant 11961 "a term is promised twice" "$lost|terms" round \
-    'head->term > core->promised;' 'head->term >= core->promised;'
-mutant 81 "the voters change without the old ones" "$lost|one leader|terms" election \
+mutant 44 "the voters change without the old ones" "$lost|one leader|terms" election \
     '!verdict->founds || (election_is_swift' '(election_is_swift'
-mutant 10 "the leader leads a little longer than its lease" "one leader" lease \
+mutant 76 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
-mutant 368 "the first start does not wait for all nodes" "$lost|one leader|terms|progress" \
-    election 'round_count(round, HELLO_WHOLE) < round->hello_count' 'false'
 driver=mistakes seed_count=100
 mutant 1 "the simulator never makes a program immune" "coverage" crashes \
     '? &processes[first] : NULL' '? NULL : NULL'

@@ -615,6 +615,54 @@ forks(void)
 	check(holds(0) && acknowledges(1), "it does so after many views, too");
 }
 
+static void
+promised_term(void)
+{
+	struct core *core = &nodes[0].core;
+	struct wire_head head = { .format = WIRE_FORMAT, .type = WIRE_ROUND, .sender = 99 };
+
+	scene_begin("a promised term", "");
+	head.term = core->promised;
+	wire_copy(&head, &head, sizeof head);
+	core_members(core, 2, now_ns);
+	core_deliver(core, 2, 1, &head, sizeof head, now_ns);
+	check(core->round.open && !core->round.hello_due, "another round with it gets no answer");
+}
+
+static void
+absent_nodes(void)
+{
+	scene_begin("absent nodes", "");
+	meet("345", false);
+	check(!acknowledges(3), "enough empty replicas do not start while nodes are out of reach");
+}
+
+/* Replica 3 is the second one on node 1.  Replica 2 announces TRAIT_BY_NODES only in the end. */
+static void
+weights(void)
+{
+	const struct voters *voters = &nodes[0].core.electorate.set[NEW];
+	uint8_t state[CORE_STATE_BYTES_MAX];
+	struct wire_voter last;
+	size_t len;
+
+	scene_begin("weights", "");
+	core_connected(&nodes[0].core, 1, 3, true);
+	core_connected(&nodes[1].core, 2, 3, true);
+	core_connected(&nodes[3].core, 1, 3, true);
+	meet("013", false);
+	check(acknowledges(3) && voters->weighted_nodes == 0, "an absent voter must support them");
+	core_connected(&nodes[2].core, 3, 3, true);
+	meet("0123", true);
+	check(acknowledges(2) && voters->weighted_nodes == 3, "they begin when all voters do");
+	len = core_state_write(&nodes[0].core, state);
+	wire_copy(&last, state + len - sizeof last, sizeof last);
+	check(last.id == ~voters->voter[3].id, "an older library finds no voter in the directory");
+	meet("013", false);
+	meet("01", false);
+	check(acknowledges(0), "the new replica may fail while a node is absent");
+}
+
 int
 main(void)
 {
@@ -644,6 +692,9 @@ main(void)
 	halves();
 	rivals();
 	forks();
+	promised_term();
+	absent_nodes();
+	weights();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);
