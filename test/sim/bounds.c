@@ -308,11 +308,13 @@ static bool
 harm_is_excused(const struct run *without, uint64_t harm_ns)
 {
 	const struct sickness *sick = without->day->sick;
+	const bool is_extreme = sickness_trip_ns(sick) >= VERY_SLOW_NS
+	    || sickness_answered_ppm(sick) < VERY_LOSSY_PPM;
 
 	if (harm_ns <= 2 * (sick->in.delay_ns + sick->in.shared_ns + sick->out.delay_ns
 	    + sick->out.shared_ns))
 		return EXCUSED("the bypass costs a far node two round trips");
-	if (sickness_trip_ns(sick) >= VERY_SLOW_NS || sickness_answered_ppm(sick) < VERY_LOSSY_PPM)
+	if (is_extreme && !without->day->demands_usual)
 		return EXCUSED("bound 7 has no time for a very slow or very lossy node");
 	if (without->is_excluded)
 		return EXCUSED("the sick node is excluded without the bypass");

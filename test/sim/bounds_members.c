@@ -435,6 +435,7 @@ leases_check(struct run *run, const struct host *host)
 {
 	const uint64_t now_ns = host_clock(run->sim, host);
 	uint32_t held = 0, owed = 0;
+	bool costs_quorum;
 
 	for (uint32_t i = 0; i < run->day->nodes; i++) {
 		if (totem_lease_ns(host->totem, i + 1) > now_ns)
@@ -442,7 +443,8 @@ leases_check(struct run *run, const struct host *host)
 		else if (!lease_is_excused(run, host->index, i))
 			owed |= 1u << i;
 	}
-	if (owed == 0 || leases_suffice(run->day, held) || !day_has_quorum(run->day, held | owed))
+	costs_quorum = !leases_suffice(run->day, held) && day_has_quorum(run->day, held | owed);
+	if (!costs_quorum && !run->day->demands_usual)
 		return;
 	for (; owed != 0; owed &= owed - 1)
 		lease_fail(run, host->index, (uint32_t) __builtin_ctz(owed));
