@@ -89,6 +89,7 @@ struct round {
 	bool joined;			/* this replica has promised the term to this round */
 	bool refused;			/* all have answered, and no log is elected */
 	const struct rules *rules;	/* the oldest that a member has shown */
+	uint64_t leader_ns;		/* until then it waits for the answer of the leader */
 	bool patient;			/* a rival has been too late */
 	bool preface_due, hello_due;
 	const struct rules *close_due;	/* the rules of that CLOSE; NULL: none is due */

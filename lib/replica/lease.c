@@ -80,6 +80,21 @@ core_resign(struct core *core)
 		lease_release(lease);
 }
 
+/* A leader that opens a round is alive.  Its answer may have a release, which no later round could
+ * make up for. */
+uint64_t
+lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns)
+{
+	const struct lease *lease = &core->lease;
+	const struct voter *leader = voters_find(&core->view.electorate.set[NEW], lease->holder);
+
+	if (!core->view.active || !core->view.rules->wishes)
+		return 0;
+	if (leader == NULL || leader->nodeid != nodeid)
+		return 0;
+	return least(lease->holder_ns, now_ns + least(lease->length_ns / BEATS_PER_LEASE, SEC_NS));
+}
+
 static void
 lease_inherit(struct core *core, uint64_t holder, uint64_t until_ns)
 {

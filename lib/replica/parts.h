@@ -199,6 +199,8 @@ bool lease_is_declined(const struct core *core);
 /* At the start and the end of JOB_CHANGED. */
 void lease_notice_begin(struct core *core);
 void lease_notice_end(struct core *core);
+/* Until when a round that this node opens now should wait for the leader; 0: it should not. */
+uint64_t lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns);
 void lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
 void lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid,
     const struct wire_beat *beat, uint64_t now_ns);

@@ -320,9 +320,14 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	struct round *round = &core->round;
 
 	if (head->type == WIRE_ROUND) {
+		const uint64_t leader_ns = lease_answer_deadline_ns(core, nodeid, now_ns);
+		const uint64_t last_term = round->term;
+
 		if (body.left > 0 || head->term > INT64_MAX)
 			return false;
 		opening_deliver(core, head, now_ns);
+		if (round->term != last_term)
+			round->leader_ns = leader_ns;
 		return true;
 	}
 	if (head->type == WIRE_HELLO)
@@ -339,6 +344,8 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		round->close_ns = now_ns + BACKUP_PATIENCE_NS;
 	else
 		round->close_ns = now_ns + round->patience_ns;
+	if (round_hello(round, core->lease.holder) == NULL)
+		round->close_ns = most(round->close_ns, round->leader_ns);
 	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
 		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST, 0,
 		    now_ns);

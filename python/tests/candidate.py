@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 """The program in Python of test/cluster/replica_lead.test, which describes its input and events.
 
-    candidate.py threads|gevent|asyncio NODE EVENTS
+    candidate.py threads|gevent|asyncio NODE EVENTS LEASE
 
 With asyncio the work of the leader is a child process.
 """
@@ -23,7 +23,7 @@ from typing import Any
 from corosync import Replica, ReplicaStatus, aio
 
 STOP_TIME = 0.3
-KIND, NODE, EVENTS = sys.argv[1:]
+KIND, NODE, EVENTS, LEASE = sys.argv[1:]
 
 
 def event_write(event: str) -> None:
@@ -58,7 +58,7 @@ class Candidate:
         self.child: Any = None
         kind: Any = aio.Replica if KIND == "asyncio" else Replica
         self.replica = kind(KIND, apply=self.apply, snapshot=bytes, restore=len,
-                            changed=self.changed, lease=5)
+                            changed=self.changed, lease=int(LEASE))
 
     def apply(self, data: bytes) -> None:
         if data.decode() == f"fail {os.getpid()}":

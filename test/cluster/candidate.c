@@ -3,7 +3,7 @@
  *
  * The program in C of replica_lead.test, which describes its input and its events.
  *
- *	usage: candidate c|plain NODE EVENTS
+ *	usage: candidate c|plain NODE EVENTS LEASE-SECONDS
  *
  * With `plain` it lacks changed_on_close, and relies on getting no changed() during the close.
  */
@@ -20,7 +20,6 @@
 
 #include <corosync/replica.h>
 
-#define LEASE_MS	5000
 #define STOP_US		300000
 
 static replica_handle_t handle;
@@ -107,14 +106,15 @@ int
 main(int argc, char **argv)
 {
 	const replica_callbacks_t callbacks = { apply, snapshot, restore, NULL, changed };
-	struct replica_options options = { .lease_ms = LEASE_MS, .version = 1 };
+	struct replica_options options = { .version = 1 };
 	struct pollfd fds[] = { { 0, POLLIN, 0 }, { -1, POLLIN, 0 }, { -1, POLLIN, 0 } };
 	sigset_t stop;
 
-	if (argc != 4)
+	if (argc != 5)
 		return 2;
 	is_plain = strcmp(argv[1], "plain") == 0;
 	options.changed_on_close = !is_plain;
+	options.lease_ms = 1000 * (uint32_t) strtoul(argv[4], NULL, 10);
 	node = argv[2];
 	events = open(argv[3], O_WRONLY | O_APPEND | O_CREAT, 0644);
 	(void) setvbuf(stdin, NULL, _IONBF, 0);

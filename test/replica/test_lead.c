@@ -65,6 +65,25 @@ short_close(void)
 }
 
 static void
+late_release(void)
+{
+	struct node *node = leader_begin("a leader resigns, and answers the round late");
+	static uint8_t opening[WIRE_BYTES_MAX];
+	size_t len;
+
+	node->lag_ms = UINT32_MAX;
+	core_resign(&node->core);
+	time_pass(5, true);
+	len = core_output(&node->core, opening, now_ns);
+	EACH(to)
+		core_deliver(&to->core, node->core.status.nodeid, 1, opening, len, now_ns);
+	time_pass(100, true);
+	node->lag_ms = 0;
+	time_pass(50, true);
+	check(is_replaced(node), "the others do not wait for the lease");
+}
+
+static void
 idle_hang(const char *name, unsigned int lease_ms, unsigned int limit_ms)
 {
 	struct node *node = leader_begin(name);
@@ -127,6 +146,7 @@ main(void)
 	handover("a leader resigns", false);
 	handover("a leader closes", true);
 	short_close();
+	late_release();
 	idle_hang("an idle leader hangs", LEASE_MS, 10000);
 	idle_hang("it hangs with a long lease", 20000, 40000);
 	process_pause();
