@@ -188,8 +188,9 @@ is_news(const struct cs_quorum *before, const struct cs_quorum *now)
 	/* Only the time has moved forward, which matters if a program could see it pass. */
 	if (now->until_ns != before->until_ns)
 		return is_unsure(before);
-	/* A change of the tie concerns only the ring. */
-	return now->tie_node == before->tie_node && now->contested_votes == before->contested_votes;
+	/* A change of these concerns only the ring. */
+	return now->tie_node == before->tie_node && now->contested_votes == before->contested_votes
+	    && now->allows_probation == before->allows_probation;
 }
 
 /* Tells the ring which nodes could have quorum without the others. */
@@ -202,7 +203,7 @@ votes_tell(struct totem *totem, const struct cs_quorum *quorum)
 	totem_votes_set(totem, expected_votes, quorum->voter_id, quorum->voter_votes,
 	    quorum->voter_count);
 	totem_tie_set(totem, quorum->tie_node);
-	totem_exclusive_set(totem, 2 * (uint64_t) quorum->quorum_votes > quorum->expected_votes);
+	totem_probation_allow(totem, quorum->allows_probation);
 }
 
 /* The name is copied, because the engine that owns the text may be unloaded later. */

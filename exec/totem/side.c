@@ -163,7 +163,7 @@ totem_tie_set(struct totem *t, uint32_t node_id)
 }
 
 void
-totem_exclusive_set(struct totem *t, bool is_exclusive)
+totem_probation_allow(struct totem *t, bool is_allowed)
 {
-	t->stall.is_exclusive = is_exclusive;
+	t->stall.allows_probation = is_allowed;
 }

@@ -413,7 +413,7 @@ struct stall {
 	uint32_t expected_votes;	/* 0: one for each known node */
 	uint64_t isolated_ns;		/* when the fault last may have been ours */
 	uint64_t served_ns;		/* the last rotation that delivered to the programs */
-	bool is_exclusive;		/* at most one partition can be quorate */
+	bool allows_probation;		/* the quorum provider does */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };
 

@@ -553,8 +553,8 @@ void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_
     const uint32_t *votes, size_t count);
 /* Names the node whose half of those votes could get quorum now, or 0 if no half could. */
 void totem_tie_set(struct totem *totem, uint32_t node_id);
-/* Sets whether at most one partition can be quorate.  At first that is not assumed. */
-void totem_exclusive_set(struct totem *totem, bool is_exclusive);
+/* Sets whether a quorate ring may keep a flapping node out.  At first it may not. */
+void totem_probation_allow(struct totem *totem, bool is_allowed);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
 /* Returns the version with which a ring with quorum has refused this node, until this node has that

@@ -54,7 +54,7 @@ daemon_start(const struct run *run, struct host *host, enum host_storage storage
 		votes[i] = day_votes(day, i);
 	totem_votes_set(host->totem, day_expected_votes(day), run->sim->node_ids, votes,
 	    day->nodes);
-	totem_exclusive_set(host->totem, day_is_exclusive(day));
+	totem_probation_allow(host->totem, day_is_exclusive(day));
 	if (day->quorum == BAD_TIE_BREAKER)
 		totem_tie_set(host->totem, day->breaker + 1);
 	else if (day->quorum == BAD_TWO_NODE || day->quorum == BAD_DEVICE)

@@ -733,6 +733,7 @@ START_TEST(tie_with_witness)
 	struct world *world = split_pair_new();
 
 	tie_is(world, 1, 1, 0);
+	ck_assert(!node_of(world, 1)->quorum.allows_probation);
 	tie_is(world, 2, 0, 0);
 	separate(world, "2", 0);
 	witness_wait(&world->cluster);

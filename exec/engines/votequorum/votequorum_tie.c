@@ -84,15 +84,28 @@ tie_node(const struct vq *vq)
 	return voters->tie_node;
 }
 
+/* A node that is kept out must not have quorum itself, and must count when a member fails.  With
+ * last_man_standing it would cease to be a voter, and in a witnessed pair it is no heir. */
+static bool
+allows_probation(const struct vq *vq)
+{
+	const struct vq_voters *voters = vq->result.voters;
+	const bool is_witnessed_pair = vq_is_witnessed(voters) && voters->count == 2;
+
+	return !vq_is_pair(voters) && !is_witnessed_pair && !vq->settings.last_man_standing;
+}
+
 void
 vq_tie_look(struct vq *vq)
 {
 	struct cs_quorum *told = &vq->told;
 	const uint32_t node_id = tie_node(vq), votes = contested_votes(vq);
+	const bool has_same_tie = told->tie_node == node_id && told->contested_votes == votes;
 
-	if (told->tie_node == node_id && told->contested_votes == votes)
+	if (has_same_tie && told->allows_probation == allows_probation(vq))
 		return;
 	told->tie_node = node_id;
 	told->contested_votes = votes;
+	told->allows_probation = allows_probation(vq);
 	vq_told_publish(vq);
 }

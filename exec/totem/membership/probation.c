@@ -135,8 +135,6 @@ may_be_quorate(const struct totem *t, uint32_t slot)
 	const bool is_settled = !is_in_gap(t, &peer->probation)
 	    && peer->probation.answered_ns >= peer->probation.stable_ns + OUTSIDE_NS;
 
-	if (!t->stall.is_exclusive)
-		return true;
 	return has_own_ring && is_settled && peer->weight >= WEIGHT_QUORATE;
 }
 
@@ -172,6 +170,8 @@ has_stable_fellow(const struct totem *t, uint32_t slot)
 bool
 probation_keeps_out(const struct totem *t, uint32_t slot)
 {
+	if (!t->stall.allows_probation)
+		return false;
 	if (!probation_runs(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_PROBATION)
 		return false;
 	if (peer_is_member(t, slot) || is_proposed_by_member(t, slot))

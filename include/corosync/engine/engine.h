@@ -171,6 +171,9 @@ struct cs_quorum {
 	/* Exactly half of those votes could get quorum now, if this node is among them; 0: no half
 	 * could.  A change of only these two members causes no call of the hook quorum(). */
 	uint32_t tie_node;
+	/* A quorate ring may keep a flapping node out for up to 20 s.  That needs at most one
+	 * quorate partition, in which such a node counts at once when it is needed. */
+	bool allows_probation;
 };
 
 /* While this node knows that its file is outdated: the config_version that the others have. */

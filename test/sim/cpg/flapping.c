@@ -51,7 +51,8 @@ flapping_look(struct sim *sim, uint32_t keeper, uint32_t reach)
 	struct day *day = day_of(sim);
 	struct day_node *node = &day->node[keeper];
 	const uint32_t left_out = left_out_find(sim, keeper);
-	const bool may_keep_out = node->seen.quorate && !day->two_node;
+	const bool is_pair = day->two_node || (day->has_blocks && sim->node_count == 2);
+	const bool may_keep_out = node->seen.quorate && !is_pair;
 	uint32_t hosts = 0;
 
 	EACH_HOST(k, day->all) {

@@ -60,10 +60,10 @@ totem_outdated_override(struct totem *totem)
 
 /* No release has probation. */
 static void
-totem_exclusive_set(struct totem *totem, bool is_exclusive)
+totem_probation_allow(struct totem *totem, bool is_allowed)
 {
 	(void) totem;
-	(void) is_exclusive;
+	(void) is_allowed;
 }
 
 /* A full path would find the release's own copy. */

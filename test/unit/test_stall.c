@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Tests the time of a verdict (D5) in states that few simulated days reach.
+ */
+#include "exec/totem/internal.h"
+#include "test/support/libcheck.h"
+
+#define HEALTHY		1u
+#define DEGRADED	2u
+#define BEGIN_NS	(100 * SEC_NS)
+
+/* A ring of three has stalled for so long, and both peers have just answered. */
+static struct totem *
+stalled_for(uint64_t span_ns, enum standing standing)
+{
+	static struct totem totem;
+	struct totem *t = memset(&totem, 0, sizeof totem);
+
+	t->state = TOTEM_OPERATIONAL;
+	t->timing = totem_timing_default(3);
+	t->timing.silence_ns = 6 * SEC_NS;
+	t->now_ns = BEGIN_NS + span_ns;
+	t->ours = t->current = &t->ring[0];
+	t->ours->level = TOTEM_LEVEL_OWN;
+	t->ours->member_count = 3;
+	for (uint32_t slot = SELF; slot <= DEGRADED; slot++) {
+		nodebits_add(&t->ours->set, peer_add(t, slot + 1, /* configured= */ true));
+		t->peer[slot].paths.answers.sound_ns = t->now_ns;
+	}
+	t->stall.since_ns = t->stall.marked_ns = t->peer[DEGRADED].sick_ns = BEGIN_NS;
+	t->peer[DEGRADED].standing = standing;
+	return t;
+}
+
+START_TEST(slow_member_stays_while_promised)
+{
+	struct totem *t = stalled_for(26 * SEC_NS, STANDING_SLOW);
+
+	t->peer[DEGRADED].paths.answers.steady_ns = 3 * SEC_NS;
+	ck_assert(stall_is_blamed_on(t, DEGRADED));
+	t->peer[DEGRADED].lease.given_ns = t->now_ns + SEC_NS;
+	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+}
+END_TEST
+
+START_TEST(told_deadline_brings_verdict)
+{
+	struct totem *t = stalled_for(3 * SEC_NS, STANDING_SICK);
+
+	answers_distrust(&t->peer[DEGRADED].paths.answers);
+	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+	stall_on_probe(t, HEALTHY, &(struct wire_probe) { .sick_node = DEGRADED + 1 });
+	ck_assert(stall_is_blamed_on(t, DEGRADED));
+}
+END_TEST
+
+START_TEST(recovered_member_gets_a_moment)
+{
+	struct totem *t = stalled_for(20 * SEC_NS, STANDING_SICK);
+
+	answers_distrust(&t->peer[DEGRADED].paths.answers);
+	t->peer[DEGRADED].recovered_ns = t->now_ns - SEC_NS / 2;
+	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+	t->peer[DEGRADED].recovered_ns = t->now_ns - SEC_NS;
+	ck_assert(stall_is_blamed_on(t, DEGRADED));
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("stall");
+	TCase *tc = tcase_create("verdict");
+	SRunner *runner = srunner_create(suite);
+	int failed;
+
+	tcase_add_test(tc, slow_member_stays_while_promised);
+	tcase_add_test(tc, told_deadline_brings_verdict);
+	tcase_add_test(tc, recovered_member_gets_a_moment);
+	suite_add_tcase(suite, tc);
+	srunner_run_all(runner, CK_ENV);
+	failed = srunner_ntests_failed(runner);
+	srunner_free(runner);
+	return failed != 0;
+}
