@@ -15,8 +15,10 @@ static struct totem *
 stalled_for(uint64_t span_ns, enum standing standing)
 {
 	static struct totem totem;
+	static struct peer peers[DEGRADED + 1];
 	struct totem *t = memset(&totem, 0, sizeof totem);
 
+	t->peer = memset(peers, 0, sizeof peers);
 	t->state = TOTEM_OPERATIONAL;
 	t->timing = totem_timing_default(3);
 	t->timing.silence_ns = 6 * SEC_NS;
