@@ -9,7 +9,7 @@ import shlex
 import shutil
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Collection, Iterable, Mapping
+from typing import Any, Collection, Iterable, Iterator, Mapping
 
 from .agent import command, must
 from .judge import Danger
@@ -24,15 +24,24 @@ def survey() -> Any:
     return json.loads(must(TOOL, "status", "--json", "--timeout=5"))["groups"]
 
 
+def _units(pid: int) -> Iterator[str]:
+    """Groups know a process in a container by its own pid, so several may match."""
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(FileNotFoundError, ProcessLookupError):
+            if re.search(rb"^(Pid|NSpid):.*\t%d$" % pid, (process / "status").read_bytes(), re.M):
+                yield from re.findall(r"[^/\n]+\.service", (process / "cgroup").read_text())[-1:]
+
+
+def _stops_with_daemon(unit: str) -> bool:
+    # Pacemaker adds a drop-in to each unit that it starts.
+    shown = command("systemctl", "show", "--property=Requires,BindsTo,PartOf,DropInPaths",
+                    "--", unit).stdout
+    return bool(re.search(r"[= ](corosync|pacemaker)\.service|-pacemaker\.conf", shown))
+
+
 def ends_with_daemon(pid: int) -> bool:
     """Runs on a host.  Whether systemd or Pacemaker stops this process when corosync stops."""
-    with suppress(FileNotFoundError):
-        for unit in re.findall(r"[^/\n]+\.service", Path(f"/proc/{pid}/cgroup").read_text())[-1:]:
-            # Pacemaker adds a drop-in to each unit that it starts.
-            shown = command("systemctl", "show", "--property=Requires,BindsTo,PartOf,DropInPaths",
-                            "--", unit).stdout
-            return bool(re.search(r"[= ](corosync|pacemaker)\.service|-pacemaker\.conf", shown))
-    return False
+    return any(map(_stops_with_daemon, _units(pid)))
 
 
 class Group:
