@@ -101,6 +101,7 @@ on_command(void *host, enum cs_command command, const void *data, size_t len)
 	case CS_COMMAND_LOAD:
 	case CS_COMMAND_UNLOAD:
 		return engines_command(d->engines, command, data, len);
+	case CS_COMMAND_END_PROBATION:	/* host_command() carries it out */
 	default:	/* tidy: open set: the engine may be newer than the daemon */
 		return -EOPNOTSUPP;
 	}

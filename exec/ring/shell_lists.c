@@ -193,7 +193,8 @@ say_outside(struct shell *shell)
 	shell_log(shell, "TOTEM", LOG_WARNING, "These nodes have been heard for %u s but are not in"
 	    " a ring with this node:%s. If no earlier line names the cause, most likely they do not"
 	    " hear this node, a third node does not hear them or this node, or their disk does not"
-	    " answer. Compare nodelist on all nodes, with its addresses, then look for a firewall.",
+	    " answer. Compare nodelist on all nodes, with its addresses, then look for a firewall."
+	    " After repeated outages, a node may also be on probation; the members log that.",
 	    LOOKS_SECONDS, nodes.str);
 }
 

@@ -188,6 +188,8 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 {
 	const struct engines_config *config = &host->set->config;
 
+	if (command == CS_COMMAND_END_PROBATION)
+		return totem_probation_end(config->totem, host_now_ns(host)) ? -EINPROGRESS : 0;
 	if (config->command == NULL)
 		return -EOPNOTSUPP;
 	return config->command(config->host, command, data, len);

@@ -115,6 +115,40 @@ losers_charge(struct totem *t)
 			t->peer[slot].paths.answers.cost_ns += charge_ns(t);
 }
 
+static bool
+has_slow_member(const struct totem *t, uint32_t other_than)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const bool is_other = slot != other_than && peer_is_member(t, slot);
+
+		if (is_other && t->peer[slot].paths.answers.steady_ns > QUICK_NS)
+			return true;
+	}
+	return false;
+}
+
+static bool
+has_just_ended_long_outage(const struct totem *t, const struct peer *peer)
+{
+	return peer->standing == STANDING_SICK && t->now_ns < peer->silent_ns + RECOVERED_NS
+	    && peer->silent_ns >= peer->sick_ns + slow_rotation_ns(t);
+}
+
+/* D1.  Beside a slow member, a short gap between long outages has room for only a few rotations. */
+static bool
+awaits_recovery(const struct totem *t)
+{
+	if (!t->stall.has_marks || !t->stall.allows_probation)
+		return false;
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!peer_is_member(t, slot) || !has_just_ended_long_outage(t, &t->peer[slot]))
+			continue;
+		if (has_slow_member(t, slot) && could_have_quorum(t, side_without(slot)))
+			return totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
+	}
+	return false;
+}
+
 void
 stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idle)
 {
@@ -126,6 +160,8 @@ stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idl
 	const struct side prompt = { .without = NO_SLOT, .only_prompt = true };
 
 	t->stall.rotated_ns = t->now_ns;
+	if (awaits_recovery(t))
+		return;
 	if (serves)
 		t->stall.served_ns = t->now_ns;
 	/* D7.  Without a prompt majority, a verdict needs one unbroken stall. */
@@ -225,7 +261,7 @@ peer_look(struct totem *t, uint32_t slot)
 		peer->recovered_ns = t->now_ns;
 	/* D6.  A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
-		t->stall.excused_ns = t->now_ns;
+		t->stall.excused_ns = peer->silent_ns = t->now_ns;
 	/* D2.  The member seemed silent only because its first late answers were on their way. */
 	if (answers_delay_is_new(&peer->paths.answers))
 		standing_raise(t, slot, STANDING_SLOW, BY_NEW_DELAY);

@@ -166,6 +166,7 @@ struct probation {
 	/* the first and the last of its answers from outside, since that failure or a gap; or 0 */
 	uint64_t stable_ns, answered_ns;
 	uint64_t length_ns;	/* for which it must keep answering; 0: it is not on probation */
+	uint64_t awaited_ns;	/* until when a reload waits for its merge */
 };
 
 struct peer {
@@ -184,6 +185,7 @@ struct peer {
 	enum standing standing;	/* only standing_set() changes it */
 	uint64_t sick_ns;	/* when its standing ceased to be good */
 	uint64_t degraded_ns;	/* when a stall last found it not prompt */
+	uint64_t silent_ns;	/* or silent */
 	uint64_t recovered_ns;	/* and when one last found that it had been prompt for a while */
 	uint64_t told_ns, told_until_ns;	/* another node's deadline for it, valid so long */
 	uint32_t teller;		/* the slot of that peer */

@@ -555,6 +555,9 @@ void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_
 void totem_tie_set(struct totem *totem, uint32_t node_id);
 /* Sets whether a quorate ring may keep a flapping node out.  At first it may not. */
 void totem_probation_allow(struct totem *totem, bool is_allowed);
+/* Ends the probation of the nodes that answer now.  Returns true while one of them may be about to
+ * join, which is at most 2 s.  May be called at any time. */
+bool totem_probation_end(struct totem *totem, uint64_t now_ns);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
 /* Returns the version with which a ring with quorum has refused this node, until this node has that

@@ -110,6 +110,7 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 		return len == 4 && memcmp(data, "cmap", 4) == 0 ? 0 : -ENOENT;
 	case CS_COMMAND_PATIENCE:
 	case CS_COMMAND_PATHS:
+	case CS_COMMAND_END_PROBATION:
 	default:	/* tidy: open set */
 		return -EOPNOTSUPP;
 	}

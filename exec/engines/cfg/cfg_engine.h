@@ -104,6 +104,7 @@ struct cfg_remarks {
 
 struct cfg_paths {
 	bool has_begun;			/* the daemon has prepared the paths of a file */
+	bool awaits_merge;		/* they work, but a node is about to join */
 	bool is_probing[CS_ENGINE_MEMBERS_MAX];	/* in the order of cfg_round.member */
 	unsigned int look_count;	/* since all members have had their files */
 	char own[CFG_TEXT_MAX];		/* this node's warnings, which are not sent yet */

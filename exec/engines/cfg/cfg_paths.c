@@ -44,12 +44,23 @@ members_tell(struct cfg *cfg, enum cfg_message type, const char *text)
 	cfg_send(cfg, type, body, sizeof body, text);
 }
 
+/* A node on probation would miss the file, and the new votes may need it.  Its merge ends this
+ * round, and the client asks again. */
+static enum cfg_verdict
+merge_await(struct cfg *cfg)
+{
+	const int r = cfg->ops->command(cfg->host, CS_COMMAND_END_PROBATION, NULL, 0);
+
+	cfg->paths.awaits_merge = r == -EINPROGRESS;
+	return cfg->paths.awaits_merge ? CFG_WAIT : CFG_APPLY;
+}
+
 static enum cfg_verdict
 agree(struct cfg *cfg)
 {
 	if (cfg->paths.own[0] != '\0')
 		members_tell(cfg, CFG_MESSAGE_WARNINGS, cfg->paths.own);
-	return CFG_APPLY;
+	return merge_await(cfg);
 }
 
 /* --- the probes ------------------------------------------------------------------------------ */
@@ -61,6 +72,7 @@ cfg_paths_open(struct cfg *cfg)
 
 	cs_assert(!paths->has_begun);
 	memset(paths->is_probing, 0, sizeof paths->is_probing);
+	paths->awaits_merge = false;
 	paths->look_count = 0;
 	paths->failed_ns = 0;
 	paths->warnings[0] = '\0';
@@ -132,6 +144,8 @@ cfg_paths_look(struct cfg *cfg, char why[CFG_TEXT_MAX])
 	enum cs_paths_state state;
 
 	cs_assert(paths->has_begun && cfg->reload.round.open);
+	if (paths->awaits_merge)
+		return merge_await(cfg);
 	(void) daemon_ask(cfg, CS_PATHS_LOOK, 0, &state, silent);
 	if (state == CS_PATHS_WORK)
 		return agree(cfg);

@@ -9,6 +9,7 @@
 #define LENGTH_MIN_NS	(5 * SEC_NS)
 #define LENGTH_MAX_NS	(20 * SEC_NS)
 #define RELAPSE_NS	(20 * SEC_NS)	/* A node that fails later than this is not flapping. */
+#define MERGE_NS	(2 * SEC_NS)
 #define GAP_PROBES	3u
 
 static bool
@@ -138,15 +139,18 @@ may_be_quorate(const struct totem *t, uint32_t slot)
 	return has_own_ring && is_settled && peer->weight >= WEIGHT_QUORATE;
 }
 
-/* A member that has restarted knows of no probation, and must not have to choose between us. */
+/* A member that has restarted knows of no probation, and one that has completed a merge before us
+ * has ended it.  Neither must have to choose between us. */
 static bool
-is_proposed_by_member(const struct totem *t, uint32_t slot)
+is_wanted_by_member(const struct totem *t, uint32_t slot)
 {
 	for (uint32_t i = 1; i < t->peer_count && t->state == TOTEM_GATHER; i++) {
 		const struct row *row = &t->peer[i].row;
 		const bool gathers = nodebits_has(&t->ours->set, i) && peer_row_fresh(t, i);
+		const struct nodebits fellows = nodebits_minus(row->ring_members, row->given_up);
+		const struct nodebits wanted = nodebits_or(row->proposed, fellows);
 
-		if (gathers && nodebits_has(&row->proposed, slot))
+		if (gathers && nodebits_has(&wanted, slot))
 			return true;
 	}
 	return false;
@@ -174,7 +178,7 @@ probation_keeps_out(const struct totem *t, uint32_t slot)
 		return false;
 	if (!probation_runs(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_PROBATION)
 		return false;
-	if (peer_is_member(t, slot) || is_proposed_by_member(t, slot))
+	if (peer_is_member(t, slot) || is_wanted_by_member(t, slot))
 		return false;
 	/* A half that has not synchronised may still be refused the vote of its device. */
 	if (!ring_suffices(t, slot, /* may_be_half= */ t->app_open))
@@ -182,4 +186,22 @@ probation_keeps_out(const struct totem *t, uint32_t slot)
 	if (t->quorum == TOTEM_INQUORATE)
 		return false;
 	return !may_be_quorate(t, slot) && !has_stable_fellow(t, slot);
+}
+
+bool
+totem_probation_end(struct totem *t, uint64_t now_ns)
+{
+	bool is_awaited = false;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		struct probation *p = &t->peer[slot].probation;
+
+		if (probation_keeps_out(t, slot) && !is_in_gap(t, p)) {
+			p->length_ns = 0;
+			p->awaited_ns = now_ns + MERGE_NS;
+			cs_assert(!probation_runs(t, slot));
+		}
+		is_awaited |= now_ns < p->awaited_ns && !nodebits_has(&t->ours->set, slot);
+	}
+	return is_awaited;
 }

@@ -134,6 +134,7 @@ enum cs_command {
 					 * text for the log, without the zero byte */
 	CS_COMMAND_PATIENCE = 3,	/* data: one byte, enum cs_patience */
 	CS_COMMAND_PATHS = 4,		/* data: struct cs_paths */
+	CS_COMMAND_END_PROBATION = 5,	/* no data; -EINPROGRESS: a node is about to join */
 	CS_COMMAND_LOAD = 16,		/* an engine; data: its name, without the zero byte */
 	CS_COMMAND_UNLOAD = 17,		/* the same */
 };

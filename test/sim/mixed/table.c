@@ -66,6 +66,14 @@ totem_probation_allow(struct totem *totem, bool is_allowed)
 	(void) is_allowed;
 }
 
+static bool
+totem_probation_end(struct totem *totem, uint64_t now_ns)
+{
+	(void) totem;
+	(void) now_ns;
+	return false;
+}
+
 /* A full path would find the release's own copy. */
 #include "table.h"
 
