@@ -94,6 +94,7 @@ read_answer(struct answers *answers, struct core *core, uint64_t now_ns)
 	const cs_error_t error = head->offset > 0 ? CS_OK
 	    : core_loan_begin(core, answers->tool, head->position, now_ns);
 	const struct snapshot *snapshot = core_loan_use(core, answers->tool, now_ns);
+	const uint64_t room = least(head->total != 0 ? head->total : NEVER, OPERATOR_PIECE_BYTES);
 
 	head->total = error == CS_ERR_BUSY;
 	if (snapshot == NULL && head->offset == 0)
@@ -103,7 +104,7 @@ read_answer(struct answers *answers, struct core *core, uint64_t now_ns)
 	head->position = snapshot->index;
 	head->serial = snapshot->serial;
 	head->total = snapshot->total;
-	answers->len = (size_t) least(head->total - head->offset, OPERATOR_PIECE_BYTES);
+	answers->len = (size_t) least(head->total - head->offset, room);
 	memcpy(answers->data, snapshot->data + head->offset, answers->len);
 	if (head->offset + answers->len == head->total)
 		core_loan_end(core, answers->tool);

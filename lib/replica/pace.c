@@ -19,10 +19,16 @@ pace_begin(struct pace *pace)
 	*pace = (struct pace) { .window = WINDOW_BYTES_FIRST, .base_ns = NEVER };
 }
 
+static uint64_t
+delay_ns(uint64_t lease_ns)
+{
+	return least(lease_ns / DELAYS_PER_LEASE, DELAY_NS_MAX);
+}
+
 uint64_t
 pace_delay_ns(const struct core *core)
 {
-	return least(core->lease.length_ns / DELAYS_PER_LEASE, DELAY_NS_MAX);
+	return delay_ns(core->lease.length_ns);
 }
 
 /* Each message costs CPU time on all nodes, so a small window has fewer pieces. */
@@ -50,25 +56,31 @@ pace_sent(const struct core *core, struct pace *pace, uint64_t flight_bytes, uin
 
 /* Rounding up lets concurrent transfers converge to equal shares. */
 void
-pace_acknowledged(const struct core *core, struct pace *pace, uint64_t end, uint64_t now_ns)
+pace_adjust(struct pace *pace, uint64_t took_ns, uint64_t lease_ns, uint64_t command_bytes)
 {
-	const uint64_t trip_ns = most(now_ns - pace->sent_ns, 1);
-	const uint64_t trip_ns_max = core->lease.length_ns / TRIPS_PER_LEASE;
+	const uint64_t trip_ns = most(took_ns, 1), trip_ns_max = lease_ns / TRIPS_PER_LEASE;
 	uint64_t target_ns, window;
 
-	if (pace->flight_bytes == 0 || end < pace->end)
-		return;
 	pace->base_ns = least(pace->base_ns, trip_ns);
-	target_ns = least(pace->base_ns + pace_delay_ns(core), trip_ns_max);
+	target_ns = least(pace->base_ns + delay_ns(lease_ns), trip_ns_max);
 	/* A path that is slow by itself must still carry the transfer. */
-	target_ns = most(target_ns, pace->base_ns + pace_delay_ns(core) / 4);
+	target_ns = most(target_ns, pace->base_ns + delay_ns(lease_ns) / 4);
 	window = pace->flight_bytes * target_ns / trip_ns;
 	/* One long round trip may be a pause of a process. */
 	window = most(window, pace->flight_bytes / 2);
 	/* A flood of commands fills the queues by itself, and must not starve the transfer. */
 	if (trip_ns < trip_ns_max)
-		window = most(window, core->offer.command_bytes - pace->command_bytes);
+		window = most(window, command_bytes);
 	pace->window = (least(window, 2 * pace->flight_bytes) / PACE_BYTES_MIN + 1)
 	    * PACE_BYTES_MIN;
 	pace->flight_bytes = 0;
+}
+
+void
+pace_acknowledged(const struct core *core, struct pace *pace, uint64_t end, uint64_t now_ns)
+{
+	if (pace->flight_bytes == 0 || end < pace->end)
+		return;
+	pace_adjust(pace, now_ns - pace->sent_ns, core->lease.length_ns,
+	    core->offer.command_bytes - pace->command_bytes);
 }

@@ -232,6 +232,8 @@ size_t pace_piece_bytes(const struct core *core, const struct pace *pace);
 /* Times the round trip of the message that ends at `end`, unless another one is being timed. */
 void pace_sent(const struct core *core, struct pace *pace, uint64_t flight_bytes, uint64_t end,
     uint64_t now_ns);
+/* Sets the window from the round trip of `flight_bytes`, and the commands sent during it. */
+void pace_adjust(struct pace *pace, uint64_t took_ns, uint64_t lease_ns, uint64_t command_bytes);
 void pace_acknowledged(const struct core *core, struct pace *pace, uint64_t end, uint64_t now_ns);
 
 /* End the requests whose deadline is at most `now_ns`, and with `sent` all that were sent.

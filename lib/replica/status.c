@@ -27,6 +27,7 @@ struct why {
 struct missing {
 	uint32_t count;
 	uint64_t nodeid[REPLICA_COUNT_MAX];
+	bool has_other_directory;	/* than the replica that runs on its node */
 	bool on_disk;			/* one of them can return after its end */
 };
 
@@ -74,6 +75,8 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 		if (round_hello(round, v->id) == NULL
 		    && !(elected && node_has_answered(round, v->nodeid))) {
 			missing_add(missing, v->nodeid & ~VOTER_MASKED);
+			missing->has_other_directory |= (v->traits & TRAIT_DISK) != 0
+			    && node_has_answered(round, v->nodeid);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
 			    && !node_has_answered(round, v->nodeid)
 			    && node_is_listed(core, v->nodeid);
@@ -117,6 +120,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		    "corosync-replicatool restart.";
 	if (round_count(&core->round, HELLO_AWAITS) > 0)
 		return " Mount their volumes. If these are lost, use corosync-replicatool restart.";
+	if (missing->has_other_directory)
+		return " Start them with their last directories, or else use "
+		    "corosync-replicatool restart.";
 	return missing->on_disk ? " Start them. If their directories are lost, use "
 	    "corosync-replicatool restart."
 	    : " If they have ended, use corosync-replicatool restart.";

@@ -35,6 +35,7 @@ from .group import name_from_bytes, name_to_bytes
 NAME_BYTES_MAX = 120
 COMMAND_BYTES_MAX = 1_000_000
 CLOSE_TIME = 30.0
+HANG_TIME = 10.0
 WATCH_PAUSE = 0.1       # between two looks for a skip or for the end
 
 _APPLIED = 0
@@ -238,6 +239,7 @@ class Machine:
         self.stepped_down = threading.Event()
         """It is clear from then on, until a call that reports the loss has returned."""
         self.stepped_down.set()
+        self._notice_deadline = math.inf    # of the running call that reports the loss
         self._seen = (ReplicaState.CONNECTING, ReplicaCause.NONE)
         self._origin, self._remark = 0, ""
         self._digest_has_failed = False
@@ -391,6 +393,10 @@ class Machine:
             native.reason = b"The replica has left the group."
         native.leader_until_ns = 0
         self._status_report(_status_from(native))
+
+    def notice_hangs(self) -> bool:
+        """Return whether changed() hangs while it stops the leader's work."""
+        return time.monotonic() >= self._notice_deadline
 
     def leave(self, timeout: float) -> None:
         """See replica_close(3).  It may run the callbacks of `program` in this thread."""
@@ -553,6 +559,8 @@ class Machine:
     def _status_report(self, status: ReplicaStatus) -> None:
         if self.program.changed is None:
             return
+        if self.notice_is_owed and status.leader_until == 0:
+            self._notice_deadline = time.monotonic() + max(HANG_TIME, 2 * self.program.lease)
         leads = self.notice_is_owed = status.leader_until != 0
         if leads:
             self.stepped_down.clear()
@@ -564,4 +572,5 @@ class Machine:
             log.exception("%s: the callback changed() has failed", self.what)
         finally:
             if not leads:
+                self._notice_deadline = math.inf
                 self.stepped_down.set()

@@ -23,6 +23,14 @@ from .errors import BadOperationError
 CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout
 
 
+def _completes(future: Future[Any], timeout: float | None) -> bool:
+    try:
+        future.exception(timeout)
+    except FutureTimeoutError:
+        return False
+    return True
+
+
 class Replica(Generic[Result]):
     """One copy of a state that is kept on several nodes.
 
@@ -267,11 +275,13 @@ class Replica(Generic[Result]):
         deadline = deadline_from(timeout)
         future = self._begin(command, deadline)
         # The library reports the timeout, unless a callback keeps its thread busy.
-        left = time_left(deadline)
-        try:
-            future.exception(None if left is None else lock_timeout(left + ANSWER_TIME))
-        except FutureTimeoutError:
-            raise self._machine.error(applied_nowhere=command is None) from None
+        limit = None if deadline is None else max(deadline, time.monotonic()) + ANSWER_TIME
+        while not _completes(future, time_left(limit, CALLBACK_TIME)):
+            if time_left(limit) == 0:
+                raise self._machine.error(applied_nowhere=command is None)
+            if self._machine.notice_hangs():
+                raise self._machine.error(command is None, "changed() does not return, and may be "
+                                          "waiting for this thread; use begin()")
         return future.result()
 
     def _run(self) -> None:

@@ -18,9 +18,10 @@ import signal
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from corosync import Replica, ReplicaStatus, aio
+from corosync import OutcomeUnknownError, Replica, ReplicaStatus, aio
 
 STOP_TIME = 0.3
 KIND, NODE, EVENTS, LEASE = sys.argv[1:]
@@ -53,7 +54,7 @@ class Candidate:
     """Works while it leads."""
 
     def __init__(self) -> None:
-        self.works = self.is_stuck = False
+        self.works = self.is_stuck = self.joins = False
         self.lock = threading.Lock()
         self.child: Any = None
         kind: Any = aio.Replica if KIND == "asyncio" else Replica
@@ -92,6 +93,11 @@ class Candidate:
         if self.is_stuck:
             interpreter_block()
             self.is_stuck = False
+        if self.joins:
+            self.joins = False
+            with ThreadPoolExecutor() as pool:
+                error = pool.submit(self.replica.submit, b"last job").exception()
+            assert isinstance(error, OutcomeUnknownError)
         if self.child is not None:
             self.child.terminate()
             self.child.join()
@@ -101,9 +107,9 @@ class Candidate:
         """Return the command that the line asks for, if there is one."""
         if line == "raise":
             raise RuntimeError
-        if line in ("resign", "stuck"):
+        if line in ("resign", "stuck", "join"):
             with self.lock:
-                self.is_stuck = line == "stuck"
+                self.is_stuck, self.joins = line == "stuck", line == "join"
                 self.replica.resign()
                 event_write("resigned")
         elif line == "locked":

@@ -74,16 +74,22 @@ teardown(void)
 }
 
 static cs_error_t
-piece_ask(uint64_t tool, uint64_t piece)
+bytes_ask(uint64_t tool, uint64_t piece, uint64_t bytes)
 {
 	struct operator_head head = { .format = OPERATOR_FORMAT, .type = OPERATOR_READ,
 	    .origin = core.origin, .position = piece == 0 ? core.applied : 0,
-	    .offset = piece * OPERATOR_PIECE_BYTES };
+	    .offset = piece * OPERATOR_PIECE_BYTES, .total = bytes };
 
 	operator_words_copy(&head, &head, sizeof head);
 	answers.tool = tool;
 	ck_assert(answer_make(&answers, &core, &head, sizeof head, now_ns));
 	return (cs_error_t) answers.head.error;
+}
+
+static cs_error_t
+piece_ask(uint64_t tool, uint64_t piece)
+{
+	return bytes_ask(tool, piece, 0);
 }
 
 /* A further command comes first.  Returns the position of the backup, or 0 if the tool waits. */
@@ -114,6 +120,17 @@ START_TEST(slow_tool_keeps_its_snapshot)
 	ck_assert(piece_is_from(1, 1, position));
 	ck_assert(piece_is_from(1, 2, position));
 	ck_assert_int_eq(snapshot_count, 0);
+}
+END_TEST
+
+START_TEST(tool_limits_the_piece)
+{
+	ck_assert_uint_ne(backup_begin(1), 0);
+	ck_assert_uint_eq(answers.len, OPERATOR_PIECE_BYTES);
+	ck_assert_int_eq(bytes_ask(1, 1, 1000), CS_OK);
+	ck_assert_uint_eq(answers.len, 1000);
+	ck_assert_int_eq(bytes_ask(1, 1, UINT64_MAX), CS_OK);
+	ck_assert_uint_eq(answers.len, OPERATOR_PIECE_BYTES);
 }
 END_TEST
 
@@ -171,6 +188,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, setup, teardown);
 	tcase_set_timeout(tcase, 120);
 	tcase_add_test(tcase, slow_tool_keeps_its_snapshot);
+	tcase_add_test(tcase, tool_limits_the_piece);
 	tcase_add_test(tcase, tools_share_one_position);
 	tcase_add_test(tcase, third_tool_waits_for_its_turn);
 	tcase_add_test(tcase, frozen_tools_hold_up_nobody);

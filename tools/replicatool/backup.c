@@ -10,9 +10,33 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/replica/parts.h"
 #include "tools/replicatool/replicatool.h"
 
 #define ATTEMPTS_MAX	5
+#define PIECE_BYTES_MIN	(8u << 10)	/* A flood of commands must not starve the transfer. */
+#define USUAL_LEASE_NS	SEC_NS
+
+static uint64_t
+piece_bytes(const struct pace *pace)
+{
+	return least(most(pace->window, PIECE_BYTES_MIN), OPERATOR_PIECE_BYTES);
+}
+
+/* The heartbeats of all groups queue behind a piece, so its size follows its round trip. */
+static cs_error_t
+piece_ask(struct pace *pace, const struct member *member, struct operator_head *head,
+    struct iovec *data)
+{
+	const uint64_t begin_ns = clock_now_ns();
+	const cs_error_t error = channel_ask(member, head, data);
+
+	if (error == CS_OK) {
+		pace->flight_bytes = piece_bytes(pace);
+		pace_adjust(pace, clock_now_ns() - begin_ns, USUAL_LEASE_NS, 0);
+	}
+	return error;
+}
 
 static const uint8_t *
 file_map(const char *path, size_t *ret_len)
@@ -53,17 +77,18 @@ old_file_protect(const char *path, const struct backup *new)
 /* The time in which other backups go first does not count.  A later piece of a snapshot that was
  * dropped has another serial number, or none. */
 static struct operator_head
-piece_read(const struct member *donor, uint64_t position, uint64_t offset, struct iovec *data)
+piece_read(struct pace *pace, const struct member *donor, uint64_t position, uint64_t offset,
+    struct iovec *data)
 {
 	uint64_t limit_ns = clock_now_ns() + options.timeout_ns;
 
 	for (;;) {
 		struct operator_head head = { .type = OPERATOR_READ, .position = position,
-		    .offset = offset };
+		    .offset = offset, .total = piece_bytes(pace) };
 		cs_error_t error;
 
 		data->iov_len = 0;
-		error = channel_ask(donor, &head, data);
+		error = piece_ask(pace, donor, &head, data);
 		if (offset > 0 && (error == CS_ERR_NOT_EXIST || error == CS_ERR_TRY_AGAIN))
 			return (struct operator_head) { 0 };
 		if (error != CS_ERR_TRY_AGAIN) {
@@ -92,10 +117,13 @@ static bool
 state_save(const struct member *donor, struct backup *backup, const char *path)
 {
 	struct iovec data = { 0 };
-	const struct operator_head first = piece_read(donor, backup->words.position, 0, &data);
+	struct operator_head first;
 	struct backup head;
+	struct pace pace;
 	uint64_t sum;
 
+	pace_begin(&pace);
+	first = piece_read(&pace, donor, backup->words.position, 0, &data);
 	if (fseek(stdout, 0, SEEK_SET) != 0 || ftruncate(STDOUT_FILENO, 0) != 0)
 		fail("Cannot write %s: %s.", path, strerror(errno));
 	backup->words.position = first.position;
@@ -104,7 +132,7 @@ state_save(const struct member *donor, struct backup *backup, const char *path)
 	operator_words_copy(&head.words, &head.words, sizeof head.words);
 	sum = bytes_write(0, &head, sizeof head, path);
 	for (uint64_t offset = 0; offset < first.total; offset += data.iov_len) {
-		if (offset > 0 && piece_read(donor, 0, offset, &data).serial != first.serial)
+		if (offset > 0 && piece_read(&pace, donor, 0, offset, &data).serial != first.serial)
 			return false;
 		if (data.iov_len == 0 || data.iov_len > first.total - offset)
 			order_require(donor, CS_ERR_MESSAGE_ERROR);
@@ -178,6 +206,7 @@ restore_run(struct group *group, const char *path)
 	const char *fault = backup_check(&backup, file, len);
 	const uint64_t serial = clock_read_ns(CLOCK_REALTIME);
 	struct member taker;
+	struct pace pace;
 	const char *saved;
 	cs_error_t error;
 
@@ -190,15 +219,16 @@ restore_run(struct group *group, const char *path)
 	order_log(group, "a restore%s, which drops the state at position %" PRIu64
 	    " of the history %016" PRIx64 ".", options.force ? " with --force" : "",
 	    taker.says[REPORT_LOGGED], taker.says[REPORT_ORIGIN]);
+	pace_begin(&pace);
 	do {
 		struct operator_head head = { .type = OPERATOR_WRITE, .serial = serial,
 		    .offset = offset, .total = backup.words.bytes,
 		    .position = options.force ? 0 : taker.says[REPORT_MEMBERS_SERIAL] };
 		struct iovec data = { (void *) (uintptr_t) (file + sizeof backup + offset),
-		    (size_t) MIN(head.total - offset, OPERATOR_PIECE_BYTES) };
+		    (size_t) least(head.total - offset, piece_bytes(&pace)) };
 
 		offset += data.iov_len;
-		error = channel_ask(&taker, &head, &data);
+		error = piece_ask(&pace, &taker, &head, &data);
 	} while (error == CS_OK && offset < backup.words.bytes);
 	if (error != CS_ERR_INTERRUPT)
 		order_require(&taker, error);

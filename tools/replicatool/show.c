@@ -60,6 +60,30 @@ majority_size(uint64_t expected)
 	return count;
 }
 
+static bool
+may_be_failed_voter(const struct member *member)
+{
+	return !member_is_ready(member) && (member->id == 0 || member->says[REPORT_VOTES] != 0);
+}
+
+/* A node has its whole vote only if none of its voters has failed. */
+static size_t
+whole_node_count(const struct group *group)
+{
+	uint32_t counted = 0;
+	size_t count = 0;
+
+	MEMBERS_FOREACH(member, group) {
+		bool is_whole = member_is_ready(member) && member->nodeid != counted;
+
+		MEMBERS_FOREACH(other, group)
+			is_whole &= other->nodeid != member->nodeid || !may_be_failed_voter(other);
+		count += is_whole;
+		counted = is_whole ? member->nodeid : counted;
+	}
+	return count;
+}
+
 /* In the worst case, the nodes with the most replicas fail first. */
 static uint32_t
 spare_node_count(const struct group *group, const struct summary *summary)
@@ -69,7 +93,8 @@ spare_node_count(const struct group *group, const struct summary *summary)
 	uint32_t lost;
 
 	if (summary->by_nodes)
-		return (uint32_t) (node_count - least(summary->majority, node_count));
+		return (uint32_t) most(whole_node_count(group), summary->majority)
+		    - summary->majority;
 	for (lost = 0; lost < node_count; lost++) {
 		size_t largest = 0;
 

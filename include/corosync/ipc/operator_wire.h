@@ -32,7 +32,8 @@ enum operator_type {
 	OPERATOR_RESTART,	/* a `position` of 1 chooses the history of this replica */
 	/* The answer has the piece at `offset` of a snapshot that reaches `position` or further,
 	 * with its `position`, `serial` and `total`.  CS_ERR_TRY_AGAIN: it is being made, or with a
-	 * `total` of 1, other tools go first.  The offset 0 chooses the snapshot for this tool. */
+	 * `total` of 1, other tools go first.  The offset 0 chooses the snapshot for this tool.
+	 * A `total` other than 0 in the question limits the piece, from version 0.5.0 on. */
 	OPERATOR_READ,
 	/* The piece at `offset` of a state of `total` bytes.  All pieces have one `serial`, and
 	 * the last one replaces the state of the group.  A `position` other than 0 is the
