@@ -39,7 +39,8 @@ struct sickness {
 struct bad_day {
 	uint64_t seed;
 	uint64_t draw;			/* changes only the random numbers of the network */
-	bool demands_usual;		/* the usual times and all leases, and not only the worst case */
+	/* the usual times and all leases, and not only the worst case */
+	bool demands_usual;
 	uint32_t nodes, links;
 	bool bypass;
 	uint64_t silence_ns, span_ns;
