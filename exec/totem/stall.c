@@ -170,8 +170,11 @@ stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idl
 		t->stall.busy_ns = t->now_ns;
 	/* D2.  The stall goes on, but the programs were served between two faults of a member. */
 	if (!t->stall.runs) {
-		for (uint32_t slot = 1; slot < t->peer_count && serves; slot++)
+		for (uint32_t slot = 1; slot < t->peer_count && serves; slot++) {
 			standing_raise(t, slot, STANDING_GOOD, BY_ROTATION);
+			if (is_believed_well(t, slot))
+				t->peer[slot].told_until_ns = 0;
+		}
 		return;
 	}
 	/* D1.  The ring runs, but a healthy node still waits outside. */
