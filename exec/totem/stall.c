@@ -480,6 +480,8 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t cost_ns = peer->paths.answers.cost_ns + charge_ns(t);
 	const bool pays_again = peer->paths.answers.cost_ns > 0 && charge_ns(t) > 0;
+	const bool is_forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
+	const bool is_left_out = is_forming && !nodebits_has(&t->forming->set, slot);
 	struct side side = side_without(slot);
 	enum grade grade;
 
@@ -488,6 +490,9 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 		return false;
 	if (is_accused(t, slot))
 		return may_act(t, side);
+	/* The next ring lacks it already, so a quarantine would only delay its return. */
+	if (is_left_out && peer->left_how == TOTEM_CAUSE_SILENT)
+		return false;
 	if (t->now_ns < t->stall.since_ns + FELT_NS)
 		return false;
 	/* A node that is about to join a ring does not judge its members. */
@@ -498,6 +503,9 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 		return false;
 	/* D5.  It has just had a full promise, so a verdict on one late answer gains nothing. */
 	if (t->now_ns < peer->recovered_ns + ns_sooner(FELT_NS, t->timing.silence_ns))
+		return false;
+	/* D5.  Neither does one on an outage that may end before that promise does. */
+	if (grade == GRADE_SILENT && t->now_ns < peer->recovered_ns + t->timing.silence_ns)
 		return false;
 	/* This node has paused for a moment, and must ask before it finds an answer overdue. */
 	if (t->now_ns >= peer->asked_ns + probing_ns(t) / 2 && grade == GRADE_SILENT)

@@ -69,6 +69,20 @@ START_TEST(recovered_member_gets_a_moment)
 }
 END_TEST
 
+START_TEST(withheld_promises_follow_at_once)
+{
+	struct totem *t = stalled_for(5 * SEC_NS, STANDING_SICK);
+
+	t->stall.has_marks = t->stall.limits = true;
+	t->peer[DEGRADED].degraded_ns = t->now_ns;
+	t->timer[TIMER_WATCH] = t->now_ns + SEC_NS;
+	ck_assert_uint_lt(stall_promise_ns(t, DEGRADED, 6 * SEC_NS), 6 * SEC_NS);
+	stall_restart(t);
+	ck_assert_uint_eq(stall_promise_ns(t, DEGRADED, 6 * SEC_NS), 6 * SEC_NS);
+	ck_assert_uint_eq(t->timer[TIMER_WATCH], t->now_ns);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -80,6 +94,7 @@ main(void)
 	tcase_add_test(tc, slow_member_stays_while_promised);
 	tcase_add_test(tc, told_deadline_brings_verdict);
 	tcase_add_test(tc, recovered_member_gets_a_moment);
+	tcase_add_test(tc, withheld_promises_follow_at_once);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
