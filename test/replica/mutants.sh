@@ -236,7 +236,7 @@ mutant 6 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
 mutant 8 "an old backlog stops all commands" "service" backlog \
     'if (backlog->earned < price)' 'if (true)'
-mutant 2 "a committed barrier has no timeout" "timeout" requests \
+mutant 4 "a committed barrier has no timeout" "timeout" requests \
     'if (request->head.len != WIRE_BARRIER)' ''
 mutant 1 "a donor keeps the entries of a long replay" "replay" backlog \
     'backlog->stale = backlog->aging;' ''
