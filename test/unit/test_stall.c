@@ -26,6 +26,7 @@ stalled_for(uint64_t span_ns, enum standing standing)
 	t->ours = t->current = &t->ring[0];
 	t->ours->level = TOTEM_LEVEL_OWN;
 	t->ours->member_count = 3;
+	t->ours->out = WIRE_NOBODY;
 	for (uint32_t slot = SELF; slot <= DEGRADED; slot++) {
 		nodebits_add(&t->ours->set, peer_add(t, slot + 1, /* configured= */ true));
 		t->peer[slot].paths.answers.sound_ns = t->now_ns;
@@ -83,6 +84,42 @@ START_TEST(withheld_promises_follow_at_once)
 }
 END_TEST
 
+/* Only the healthy peer answers during this time. */
+static void
+look_after(struct totem *t, uint64_t span_ns)
+{
+	t->now_ns += span_ns;
+	t->peer[HEALTHY].paths.answers.sound_ns = t->now_ns;
+	stall_look(t);
+}
+
+START_TEST(later_fault_moves_the_deadline)
+{
+	struct totem *t = stalled_for(7 * SEC_NS, STANDING_GOOD);
+
+	answers_distrust(&t->peer[DEGRADED].paths.answers);
+	look_after(t, 0);
+	look_after(t, 5 * SEC_NS);
+	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+	look_after(t, 5 * SEC_NS);
+	ck_assert(stall_is_blamed_on(t, DEGRADED));
+}
+END_TEST
+
+START_TEST(own_outage_marks_no_member)
+{
+	struct totem *t = stalled_for(0, STANDING_GOOD);
+
+	t->now_ns += 3 * SEC_NS;
+	stall_look(t);
+	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_GOOD);
+	look_after(t, MS_NS);
+	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_GOOD);
+	look_after(t, SEC_NS);
+	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_SICK);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -95,6 +132,8 @@ main(void)
 	tcase_add_test(tc, told_deadline_brings_verdict);
 	tcase_add_test(tc, recovered_member_gets_a_moment);
 	tcase_add_test(tc, withheld_promises_follow_at_once);
+	tcase_add_test(tc, later_fault_moves_the_deadline);
+	tcase_add_test(tc, own_outage_marks_no_member);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
