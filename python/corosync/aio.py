@@ -60,17 +60,18 @@ class _Turns:
     """Concurrent calls proceed in their order.  Unlike `asyncio.Lock`, it belongs to no loop."""
 
     def __init__(self) -> None:
-        self.waiting: deque[asyncio.Future[None]] = deque()     # Only the first one is done.
+        self.waiting: deque[asyncio.Future[None] | None] = deque()  # The first one has its turn.
 
     async def acquire(self, timeout: float | None = None) -> bool:
         """Wait for the earlier calls.  False: the time has run out."""
+        if not self.waiting:        # A future is expensive, above all in debug mode.
+            self.waiting.append(None)
+            return True
         turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.waiting.append(turn)
-        self._give()
         has_turn = False
         try:
-            if not turn.done():
-                await asyncio.wait([turn], timeout=timeout)
+            await asyncio.wait([turn], timeout=timeout)
             has_turn = turn.done()
             return has_turn
         finally:
@@ -84,8 +85,9 @@ class _Turns:
         self._give()
 
     def _give(self) -> None:
-        if self.waiting and not self.waiting[0].done():
-            self.waiting[0].set_result(None)
+        first = self.waiting[0] if self.waiting else None
+        if first is not None and not first.done():
+            first.set_result(None)
 
     async def __aenter__(self) -> None:
         await self.acquire()
