@@ -125,11 +125,13 @@ class Candidate:
 
 def threads_run(candidate: Candidate) -> None:
     """Obey until the replica is to close.  A signal may go to another thread, so select() ends."""
+    # A signal handler that raises inside gevent can leave a timer armed, which would abort close().
+    timeout = None if KIND == "gevent" else 0.5
     with candidate.replica as replica:
         while True:
             while candidate.is_stuck:       # The next line is for the callback.
                 time.sleep(STOP_TIME)
-            if not select.select([0], [], [], 0.5)[0]:
+            if not select.select([0], [], [], timeout)[0]:
                 continue
             if (line := line_read()) in ("close", ""):
                 return
