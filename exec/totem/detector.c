@@ -305,6 +305,7 @@ blamed_condemn(struct totem *t, uint32_t slot)
 	if (t->now_ns >= peer->quarantine_until_ns)
 		totem_notify(t, is_lossy ? TOTEM_NOTICE_LOSSY : TOTEM_NOTICE_HELD_UP, peer->node_id,
 		    peer_quarantine(t, slot));
+	peer->blamed_ns = t->now_ns;
 	if (is_lossy)
 		answers_distrust(answers);
 	detector_condemn(t, slot, is_lossy ? TOTEM_CAUSE_LOSSY : TOTEM_CAUSE_HELD_UP);

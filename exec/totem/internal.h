@@ -238,6 +238,8 @@ enum grade peer_grade(const struct totem *t, uint32_t slot);
 bool peer_is_sound(const struct totem *t, uint32_t slot);
 bool members_are_at_worst(const struct totem *t, enum grade grade);
 bool could_have_quorum(const struct totem *t, struct side side);
+bool may_be_cut_off(const struct totem *t);
+bool peer_is_accused(const struct totem *t, uint32_t slot);
 bool may_act(const struct totem *t, struct side side);	/* against `side.without` */
 uint64_t peers_votes(const struct totem *t, struct nodebits set);
 
@@ -422,6 +424,7 @@ struct wait {
 struct wait wait_decide(unsigned int facts, uint64_t since_ns, const struct wait_spans *spans);
 uint64_t wait_round_ns(const struct totem *t);		/* of JOINs from all to all */
 void wait_renew(struct totem *t, struct nodebits set);	/* their waits count from now on */
+bool wait_outranks_ours(const struct totem *t, uint32_t slot);
 bool wait_yields(const struct totem *t);
 void waits_look(struct totem *t);	/* sets `expected`, `settles` and `due_ns` of `gather` */
 

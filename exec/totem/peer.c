@@ -107,6 +107,7 @@ peer_quarantine(struct totem *t, uint32_t slot)
 	cs_assert(slot != SELF);
 	if (span_ns == 0 || t->now_ns > peer->quarantine_until_ns + QUARANTINE_FORGET_NS)
 		span_ns = QUARANTINE_NS;
+	peer->blamed_ns = 0;
 	peer->quarantine_ns = span_ns;
 	peer->quarantine_until_ns = t->now_ns + span_ns;
 	return span_ns;

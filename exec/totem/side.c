@@ -80,6 +80,33 @@ members_are_at_worst(const struct totem *t, enum grade grade)
 	return true;
 }
 
+/* D5.  All members must go on without the same nodes.  So the verdict of one is enough for the
+ * others of that gathering, if they have found that node sick too.  A sick node finds all others
+ * sick, so its verdict does not count. */
+bool
+peer_is_accused(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const struct answers *answers = &peer->paths.answers;
+	const bool is_marked = peer->standing != STANDING_GOOD || answers->steady_ns > QUICK_NS;
+	const bool has_served = peer->quarantine_until_ns > t->stall.since_ns
+	    && peer->quarantine_until_ns <= t->now_ns;
+
+	if (t->state != TOTEM_GATHER || !(is_marked || answers_are_scarce(answers)))
+		return false;
+	/* It has served its time here, and the accuser's quarantine only ends later. */
+	if (has_served && peer_grade(t, slot) == GRADE_PROMPT)
+		return false;
+	for (uint32_t i = 1; i < t->peer_count; i++) {
+		const bool is_believed = t->peer[i].standing != STANDING_SICK
+		    && peer_row_fresh(t, i);
+
+		if (is_believed && nodebits_has(&t->peer[i].row.blamed, slot))
+			return true;
+	}
+	return false;
+}
+
 /* --- sides --- */
 
 uint64_t
@@ -90,6 +117,20 @@ peers_votes(const struct totem *t, struct nodebits set)
 	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
 		votes += nodebits_has(&set, slot) ? t->peer[slot].votes : 0;
 	return votes;
+}
+
+/* D5.  This peer has had time to adopt our verdict, and would rather go on without us. */
+static bool
+rejects_verdict(const struct totem *t, uint32_t slot, uint32_t accused)
+{
+	const struct row *row = &t->peer[slot].row;
+	const uint64_t due_ns = t->peer[accused].blamed_ns + t->timing.silence_ns / 2
+	    + t->peer[slot].paths.answers.steady_ns;
+
+	if (!cause_is_blame(t->peer[accused].given_up) || t->state != TOTEM_GATHER)
+		return false;
+	return row->received_ns > due_ns && nodebits_has(&row->proposed, accused)
+	    && !nodebits_has(&row->proposed, SELF);
 }
 
 static bool
@@ -110,6 +151,9 @@ is_on_side(const struct totem *t, uint32_t slot, struct side side)
 		return false;
 	if (!side.only_better)
 		return true;
+	/* The side must be able to form a ring. */
+	if (peer_is_accused(t, slot) || rejects_verdict(t, slot, side.without))
+		return false;
 	return answers_stand_out(&t->peer[side.without].paths.answers, answers,
 	    peer_grade(t, side.without));
 }
@@ -135,6 +179,35 @@ could_have_quorum(const struct totem *t, struct side side)
 		return side.may_be_half && breaks_tie
 		    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
 	return 2 * votes > expected;
+}
+
+/* The answers of a slow peer keep arriving after this node was cut off.  They prove nothing unless
+ * their probes were sent after the other members fell silent. */
+static bool
+has_only_old_answers(const struct totem *t)
+{
+	uint64_t asked_ns = 0, silent_ns = 0;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const uint64_t trip_ns = t->peer[slot].paths.answers.steady_ns;
+		const uint64_t sent_ns = ns_later(peer_sound_ns(t, slot), trip_ns) - trip_ns;
+		const bool is_sound = peer_is_sound(t, slot);
+
+		if (is_sound && peer_is_member(t, slot) && peer_grade(t, slot) == GRADE_PROMPT)
+			return false;
+		if (is_sound)
+			asked_ns = ns_later(asked_ns, sent_ns);
+		else if (peer_is_member(t, slot) && peer_grade(t, slot) == GRADE_SILENT)
+			silent_ns = ns_later(silent_ns, sent_ns + paced_ask_ns(t));
+	}
+	return asked_ns != 0 && asked_ns < silent_ns;
+}
+
+bool
+may_be_cut_off(const struct totem *t)
+{
+	return !could_have_quorum(t, (struct side) { .without = NO_SLOT, .may_be_half = true })
+	    || has_only_old_answers(t);
 }
 
 bool

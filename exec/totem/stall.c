@@ -252,6 +252,7 @@ peer_look(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
 	const enum grade grade = peer_grade(t, slot);
+	const uint64_t trip_ns = grade >= GRADE_SILENT ? peer->paths.answers.steady_ns : 0;
 
 	/* A daemon that has just started also gives promises to nodes that are no members yet. */
 	if (!peer_is_member(t, slot) && peer->lease.given_ns <= t->now_ns)
@@ -268,8 +269,8 @@ peer_look(struct totem *t, uint32_t slot)
 	/* D2.  The member seemed silent only because its first late answers were on their way. */
 	if (answers_delay_is_new(&peer->paths.answers))
 		standing_raise(t, slot, STANDING_SLOW, BY_NEW_DELAY);
-	/* D7.  After an outage of this node, some members answer a little later than the others. */
-	if (t->now_ns < t->stall.isolated_ns + probing_ns(t) / 2)
+	/* D7.  After an outage of this node, a member needs two round trips to be sound again. */
+	if (t->now_ns < t->stall.isolated_ns + probing_ns(t) / 2 + 2 * trip_ns)
 		return;
 	/* Version 0.3.0 forgets a sickness at the next sound answer, and all must judge alike. */
 	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT)
@@ -303,10 +304,12 @@ sick_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 	const uint64_t shared_ns = t->stall.marked_ns + span_ns(t);
+	/* A repeated token may still reach a member that answers too rarely to be found lossy. */
+	const uint64_t served_ns = ns_sooner(t->stall.served_ns, peer_due_ns(t, slot));
 
 	if (answers->is_lossy || answers->steady_ns >= QUICK_NS)
 		return shared_ns;
-	return ns_later(shared_ns, t->stall.served_ns + totem_verdict_ns(&t->timing));
+	return ns_later(shared_ns, served_ns + totem_verdict_ns(&t->timing));
 }
 
 static uint64_t
@@ -343,7 +346,7 @@ stall_look(struct totem *t)
 	if (!t->stall.has_marks && t->now_ns <= t->stall.since_ns + probing_ns(t) / 2)
 		return;
 	/* D7.  While too few peers answer, or this node is overloaded, the fault may be ours. */
-	if (is_overloaded || !could_have_quorum(t, side_without(NO_SLOT))) {
+	if (is_overloaded || may_be_cut_off(t)) {
 		marks_clear(t, BY_OWN_FAULT);
 		t->stall.isolated_ns = t->now_ns;
 		return;
@@ -450,27 +453,17 @@ stall_keeps_token(struct totem *t)
 
 /* --- D5 and D6: the verdict --- */
 
-/* D5.  All members must go on without the same nodes.  So the verdict of one is enough for the
- * others of that gathering, if they have found that node sick too.  A sick node finds all others
- * sick, so its verdict does not count. */
+/* D5.  Whether it is too early to hold this grade against the member. */
 static bool
-is_accused(const struct totem *t, uint32_t slot)
+has_grace(const struct totem *t, const struct peer *peer, enum grade grade)
 {
-	const struct peer *peer = &t->peer[slot];
-	const bool has_served = peer->quarantine_until_ns > t->stall.since_ns
-	    && peer->quarantine_until_ns <= t->now_ns;
-	bool is_named = false;
+	const bool is_silent = grade == GRADE_SILENT;
+	/* The next ring would wait for a full promise, and an outage may end before that does. */
+	const uint64_t grace_ns = ns_sooner(is_silent ? NEVER : FELT_NS, t->timing.silence_ns);
+	/* This node has paused for a moment, and must ask before it finds an answer overdue. */
+	const bool is_unasked = is_silent && t->now_ns >= peer->asked_ns + probing_ns(t) / 2;
 
-	for (uint32_t i = 1; i < t->peer_count && t->state == TOTEM_GATHER; i++)
-		if (t->peer[i].standing != STANDING_SICK && peer_row_fresh(t, i))
-			is_named |= nodebits_has(&t->peer[i].row.blamed, slot);
-	if (!is_named)
-		return false;
-	/* It has served its time here, and the accuser's quarantine only ends later. */
-	if (has_served && peer_grade(t, slot) == GRADE_PROMPT)
-		return false;
-	return peer->standing != STANDING_GOOD || peer->paths.answers.steady_ns > QUICK_NS
-	    || answers_are_scarce(&peer->paths.answers);
+	return is_unasked || t->now_ns < peer->recovered_ns + grace_ns;
 }
 
 /* Our side must answer after the time is up, because this node may have been cut off just then. */
@@ -488,7 +481,7 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	/* A member that returns from a silence needs a moment to answer. */
 	if (t->now_ns < peer->cleared_ns + QUICK_NS)
 		return false;
-	if (is_accused(t, slot))
+	if (peer_is_accused(t, slot))
 		return may_act(t, side);
 	/* The next ring lacks it already, so a quarantine would only delay its return. */
 	if (is_left_out && peer->left_how == TOTEM_CAUSE_SILENT)
@@ -499,16 +492,7 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	if (!nodebits_has(&t->ours->set, slot) && peer_has_stronger_ring(t, slot))
 		return false;
 	grade = peer_grade(t, slot);
-	if (grade == GRADE_PROMPT)
-		return false;
-	/* D5.  It has just had a full promise, so a verdict on one late answer gains nothing. */
-	if (t->now_ns < peer->recovered_ns + ns_sooner(FELT_NS, t->timing.silence_ns))
-		return false;
-	/* D5.  Neither does one on an outage that may end before that promise does. */
-	if (grade == GRADE_SILENT && t->now_ns < peer->recovered_ns + t->timing.silence_ns)
-		return false;
-	/* This node has paused for a moment, and must ask before it finds an answer overdue. */
-	if (t->now_ns >= peer->asked_ns + probing_ns(t) / 2 && grade == GRADE_SILENT)
+	if (grade == GRADE_PROMPT || has_grace(t, peer, grade))
 		return false;
 	side.since_ns = deadline_ns(t, slot);
 	/* D5.  The next ring would wait for our promise, while this one still delivers slowly. */
@@ -534,7 +518,7 @@ stall_is_over_for(const struct totem *t, uint32_t slot)
 {
 	const enum grade grade = peer_grade(t, slot);
 
-	if (is_accused(t, slot))
+	if (peer_is_accused(t, slot))
 		return true;
 	if (grade == GRADE_SLOW)
 		return t->now_ns >= stall_slow_deadline_ns(t, slot);

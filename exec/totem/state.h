@@ -208,6 +208,7 @@ struct peer {
 	uint64_t left_silent_ns;	/* how long it had been silent then */
 	/* the node delayed the ring, so we ignore it until this time */
 	uint64_t quarantine_until_ns;
+	uint64_t blamed_ns;	/* the last verdict; 0: the quarantine is not for a stall */
 	uint64_t quarantine_ns;		/* length of the last such period; 0: there was none */
 	struct probation probation;
 	bool refused;			/* its port was closed when we last heard about it */

@@ -119,6 +119,7 @@ void verdict_print(const struct verdict *verdict, const char *prefix);
 /* bounds_draw.c */
 struct bad_day bad_day_draw(uint64_t seed);
 struct bad_day bad_day_draw_flapping(uint64_t seed);
+struct bad_day bad_day_draw_overlap(uint64_t seed);
 
 /* bounds_script.c */
 /* Each line ends with `end`. */

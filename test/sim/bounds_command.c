@@ -13,6 +13,7 @@
 
 #define SEEDS		200u
 #define FLAPPING_SEEDS	30u
+#define OVERLAP_SEEDS	30u
 #define SCRIPTS		"test/sim/scenarios/bounds/*.day"
 #define EXIT_USAGE	2
 
@@ -20,6 +21,7 @@ static const char usage[] =
     "bounds                         runs the first seeds, and plays all scripts\n"
     "bounds FIRST COUNT             runs these seeds, and prints all their violations\n"
     "bounds --flapping FIRST COUNT  does so with days on which a node flaps\n"
+    "bounds --overlap FIRST COUNT   does so with a slow, a flapping and a restarting node\n"
     "bounds SEED                    prints each event of one seed\n"
     "bounds --write SEED            prints the day of this seed as a script\n"
     "bounds --shrink FILE           prints a smaller script with the same worst violation\n"
@@ -191,6 +193,7 @@ main(int argc, char **argv)
 		uint64_t failed = seeds_run(bad_day_draw, 1, SEEDS, NULL);
 
 		failed += seeds_run(bad_day_draw_flapping, 1, FLAPPING_SEEDS, NULL);
+		failed += seeds_run(bad_day_draw_overlap, 1, OVERLAP_SEEDS, NULL);
 		return failed + scripts_run(0, 0) > 0;
 	}
 	if (argc == 2 && strcmp(argv[1], "--help") == 0)
@@ -203,6 +206,9 @@ main(int argc, char **argv)
 		return option_run(argv[1], argv[2]);
 	if (argc == 4 && strcmp(argv[1], "--flapping") == 0)
 		return seeds_run(bad_day_draw_flapping, number_of(argv[2]), number_of(argv[3]),
+		    NULL) > 0;
+	if (argc == 4 && strcmp(argv[1], "--overlap") == 0)
+		return seeds_run(bad_day_draw_overlap, number_of(argv[2]), number_of(argv[3]),
 		    NULL) > 0;
 	if (argc == 5 && plays && strcmp(argv[3], "--draw") == 0)
 		return !script_passes(argv[2], number_of(argv[4]), prints_story);

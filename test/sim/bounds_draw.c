@@ -316,3 +316,35 @@ bad_day_draw_flapping(uint64_t seed)
 	}
 	return day;
 }
+
+/* One node has short outages while a very slow one prolongs the restart of a third.  The two often
+ * make a half that wins the tie, so each side could exclude the other. */
+struct bad_day
+bad_day_draw_overlap(uint64_t seed)
+{
+	struct prng prng = { seed * UINT64_C(0x8ebc6af09c88c6e3) };
+	struct bad_day day = { .seed = seed, .links = 1, .delay_ns = 50 * US_NS,
+	    .gap_ns = 300 * MS_NS, .span_ns = 45 * SEC_NS, .nodes = seed % 4 == 0 ? 5 : 4 };
+	struct sickness sick = { .node = healthy_draw(&prng, &day) };
+
+	day.silence_ns = dice_scaled(&prng, 2000, 7500) * MS_NS;
+	day.bypass = dice_ppm(&prng, 300000);
+	sick.in.delay_ns = sick.out.delay_ns = dice(&prng, 200, 1200) * MS_NS;
+	day.sick[day.sick_count++] = sick;
+	sick = (struct sickness) { .node = healthy_draw(&prng, &day) };
+	sick.at_ns = dice(&prng, 1000, 8000) * MS_NS;
+	sick.outage = (enum outage) dice(&prng, OUTAGE_IN, OUTAGE_PAUSE);
+	sick.outage_ns = dice(&prng, 20, 90) * day.silence_ns / 100;
+	sick.between_ns = dice(&prng, 500, 2500) * MS_NS;
+	sick.outages = dice(&prng, 3, 8);
+	day.sick[day.sick_count++] = sick;
+	if (day.nodes == 4 && dice_ppm(&prng, 800000)) {
+		day.quorum = BAD_TIE_BREAKER;
+		day.breaker = dice_ppm(&prng, 500000) ? sick.node : 0;
+	}
+	day.other = healthy_draw(&prng, &day);
+	day.change = (enum change) dice(&prng, CHANGE_STOP, CHANGE_KILL);
+	day.change_at_ns = dice(&prng, 1, 3000) * MS_NS;
+	day.down_ns = dice(&prng, 300, 4000) * MS_NS;
+	return day;
+}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Tests the time of a verdict (D5) in states that few simulated days reach.
+ * Tests verdicts (D5), quarantine (D8) and probation (D9) in states that few simulated days reach.
  */
 #include "exec/totem/internal.h"
 #include "test/support/libcheck.h"
@@ -120,6 +120,109 @@ START_TEST(own_outage_marks_no_member)
 }
 END_TEST
 
+static void
+accusation_hear(struct totem *t, uint32_t accuser, uint32_t accused)
+{
+	t->state = TOTEM_GATHER;
+	t->peer[accuser].row.received_ns = t->now_ns;
+	nodebits_add(&t->peer[accuser].row.blamed, accused);
+}
+
+static struct totem *
+degraded_is_excluded(void)
+{
+	struct totem *t = stalled_for(0, STANDING_GOOD);
+
+	nodebits_remove(&t->ours->set, DEGRADED);
+	t->ours->member_count--;
+	t->peer[DEGRADED].probation.has_failed = true;
+	return t;
+}
+
+static void
+answer_then_gap(struct totem *t, uint64_t trip_ns)
+{
+	t->peer[DEGRADED].paths.answers.trip_ns = trip_ns;
+	probation_on_answer(t, DEGRADED);
+	t->now_ns += 2 * SEC_NS;
+}
+
+START_TEST(degraded_accuser_is_not_believed)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_SLOW);
+
+	accusation_hear(t, HEALTHY, DEGRADED);
+	ck_assert(peer_is_accused(t, DEGRADED));
+	t->peer[HEALTHY].standing = STANDING_SICK;
+	ck_assert(!peer_is_accused(t, DEGRADED));
+}
+END_TEST
+
+START_TEST(accused_peer_is_on_no_side)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_SLOW);
+
+	ck_assert(may_act(t, (struct side) { .without = HEALTHY }));
+	accusation_hear(t, HEALTHY, DEGRADED);
+	ck_assert(!may_act(t, (struct side) { .without = HEALTHY }));
+}
+END_TEST
+
+START_TEST(ring_that_went_on_outranks_ours)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
+	struct peer *peer = &t->peer[HEALTHY];
+
+	peer->level = TOTEM_LEVEL_OWN;
+	nodebits_add(&peer->row.ring_members, HEALTHY);
+	ck_assert(!wait_outranks_ours(t, HEALTHY));
+	nodebits_add(&peer->row.ring_members, DEGRADED);
+	ck_assert(wait_outranks_ours(t, HEALTHY));
+}
+END_TEST
+
+START_TEST(needed_node_leaves_quarantine)
+{
+	struct totem *t = degraded_is_excluded();
+
+	(void) peer_quarantine(t, DEGRADED);
+	t->peer[DEGRADED].blamed_ns = t->now_ns;
+	t->peer[DEGRADED].given_up = TOTEM_CAUSE_HELD_UP;
+	ck_assert(peer_is_ignored(t, DEGRADED));
+	t->peer[HEALTHY].given_up = TOTEM_CAUSE_LEFT;
+	ck_assert(!peer_is_ignored(t, DEGRADED));
+	detector_clear(t, DEGRADED);
+	ck_assert(!peer_is_ignored(t, DEGRADED));
+	(void) peer_quarantine(t, DEGRADED);
+	ck_assert(peer_is_ignored(t, DEGRADED));
+}
+END_TEST
+
+START_TEST(queued_answer_is_no_return)
+{
+	struct totem *t = degraded_is_excluded();
+
+	answer_then_gap(t, 3 * SEC_NS);
+	ck_assert(!probation_runs(t, DEGRADED));
+	answer_then_gap(t, MS_NS);
+	ck_assert(probation_runs(t, DEGRADED));
+}
+END_TEST
+
+START_TEST(reload_waits_two_seconds_for_a_merge)
+{
+	struct totem *t = degraded_is_excluded();
+	struct probation *p = &t->peer[DEGRADED].probation;
+
+	totem_probation_allow(t, true);
+	p->length_ns = 20 * SEC_NS;
+	p->stable_ns = p->answered_ns = t->now_ns;
+	ck_assert(totem_probation_end(t, t->now_ns));
+	ck_assert(totem_probation_end(t, t->now_ns + 2 * SEC_NS - 1));
+	ck_assert(!totem_probation_end(t, t->now_ns + 2 * SEC_NS));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -134,6 +237,12 @@ main(void)
 	tcase_add_test(tc, withheld_promises_follow_at_once);
 	tcase_add_test(tc, later_fault_moves_the_deadline);
 	tcase_add_test(tc, own_outage_marks_no_member);
+	tcase_add_test(tc, degraded_accuser_is_not_believed);
+	tcase_add_test(tc, accused_peer_is_on_no_side);
+	tcase_add_test(tc, ring_that_went_on_outranks_ours);
+	tcase_add_test(tc, needed_node_leaves_quarantine);
+	tcase_add_test(tc, queued_answer_is_no_return);
+	tcase_add_test(tc, reload_waits_two_seconds_for_a_merge);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);

@@ -250,18 +250,6 @@ gather_soon(struct totem *t)
 	t->timer[TIMER_JOIN] = t->now_ns;
 }
 
-/* Whether that node's wait for a member outranks our verdict that the member is silent.  After our
- * own outage, we may just not have heard all members of the stronger ring yet. */
-static bool
-judges_for_us(const struct totem *t, uint32_t slot)
-{
-	const struct nodebits ring = t->peer[slot].row.ring_members;
-
-	if (t->peer[slot].level < TOTEM_LEVEL_BYPASS)
-		return false;
-	return nodebits_has(&ring, SELF) || peers_votes(t, ring) > peers_votes(t, t->ours->set);
-}
-
 /* Does every proposed node propose the same set, and is there nobody left to wait for? */
 static bool
 consensus(struct totem *t, const struct nodebits *proposal)
@@ -283,7 +271,7 @@ consensus(struct totem *t, const struct nodebits *proposal)
 		if (nodebits_has(&t->ours->set, slot))
 			given_up = nodebits_or(given_up, row->given_up);
 		waiting = nodebits_or(waiting, row->expected);
-		if (judges_for_us(t, slot))
+		if (wait_outranks_ours(t, slot))
 			judged = nodebits_or(judged, row->expected);
 	}
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)

@@ -70,7 +70,7 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	bool is_late;
 
 	/* A quarantine for another cause than a stall holds whatever the votes are. */
-	if (is_apart && !is_blamed)
+	if (is_apart && peer->blamed_ns == 0)
 		return true;
 	if (nodebits_has(&t->ours->set, slot) && !is_blamed)
 		return false;

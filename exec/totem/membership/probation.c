@@ -92,8 +92,12 @@ void
 probation_on_answer(struct totem *t, uint32_t slot)
 {
 	struct probation *p = &t->peer[slot].probation;
+	const struct answers *answers = &t->peer[slot].paths.answers;
 	const bool follows_gap = is_in_gap(t, p);
 
+	/* The probe has waited in the socket of a paused node, which may receive nothing now. */
+	if (answers->trip_ns > answers->steady_ns + QUICK_NS)
+		return;
 	/* The node has failed again before its merge was complete. */
 	if (follows_gap && has_just_returned(p))
 		p->length_ns = ns_later(p->length_ns, length_ns(p, p->answered_ns));

@@ -101,6 +101,19 @@ wait_yields(const struct totem *t)
 	return is_most_of_ring(t, moved);
 }
 
+/* Whether that node's wait for a member outranks our verdict that the member is silent.  After our
+ * own outage, we may just not have heard all members of the stronger ring yet. */
+bool
+wait_outranks_ours(const struct totem *t, uint32_t slot)
+{
+	const struct nodebits ring = t->peer[slot].row.ring_members;
+	const struct nodebits rest = nodebits_minus(t->ours->set, ring);
+
+	if (t->peer[slot].level < TOTEM_LEVEL_BYPASS)
+		return false;
+	return nodebits_has(&ring, SELF) || peers_votes(t, ring) > peers_votes(t, rest);
+}
+
 /* A member that calls a node silent may have been cut off itself.  So we agree only when most of
  * the ring says it, or when our lease from that node is about to end.  That is no sign if the
  * member has been apart from us too, because the lease may have ended in a pause of ours. */
