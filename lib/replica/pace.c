@@ -63,9 +63,11 @@ pace_adjust(struct pace *pace, uint64_t took_ns, uint64_t lease_ns, uint64_t com
 
 	pace->base_ns = least(pace->base_ns, trip_ns);
 	target_ns = least(pace->base_ns + delay_ns(lease_ns), trip_ns_max);
-	/* A path that is slow by itself must still carry the transfer. */
-	target_ns = most(target_ns, pace->base_ns + delay_ns(lease_ns) / 4);
-	window = pace->flight_bytes * target_ns / trip_ns;
+	/* A large window must still drain within a lease when many other transfers begin. */
+	window = least(pace->flight_bytes * target_ns / trip_ns, SMALL_WINDOW_BYTES);
+	/* A fast path, or one with a long round trip, must still be filled. */
+	target_ns = pace->base_ns + delay_ns(lease_ns) / 4;
+	window = most(window, pace->flight_bytes * target_ns / trip_ns);
 	/* One long round trip may be a pause of a process. */
 	window = most(window, pace->flight_bytes / 2);
 	/* A flood of commands fills the queues by itself, and must not starve the transfer. */

@@ -151,9 +151,9 @@ REPLICA_MISTAKE=thin-link
 mutant 2 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
 mutant 2 "the window of a transfer ignores the delay" "transfer" pace \
-    'pace->flight_bytes * target_ns / trip_ns' 'NEVER'
+    'most(window, pace->flight_bytes * target_ns / trip_ns)' 'NEVER'
 mutant 2 "the window of a transfer does not grow" "transfer" pace \
-    'pace->flight_bytes * target_ns / trip_ns' '0'
+    'most(window, pace->flight_bytes * target_ns / trip_ns)' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'

@@ -663,6 +663,23 @@ weights(void)
 	check(acknowledges(0), "the new replica may fail while a node is absent");
 }
 
+static void
+shared_link(void)
+{
+	const uint64_t byte_ns = 80, base_ns = MS_NS;
+	struct pace pace;
+
+	scene_begin("a transfer at 100 Mbit/s", "");
+	pace_begin(&pace);
+	for (int i = 0; i < 100; i++) {
+		pace.flight_bytes = pace.window;
+		pace_adjust(&pace, base_ns + pace.window * byte_ns, SEC_NS, 0);
+	}
+	check(pace.window * byte_ns > 4 * base_ns, "its window fills the link");
+	check(16 * pace.window * byte_ns < SEC_NS / 4,
+	    "it drains between two heartbeats when 15 other transfers begin");
+}
+
 int
 main(void)
 {
@@ -695,6 +712,7 @@ main(void)
 	promised_term();
 	absent_nodes();
 	weights();
+	shared_link();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);
