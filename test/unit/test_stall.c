@@ -214,6 +214,7 @@ START_TEST(reload_waits_two_seconds_for_a_merge)
 	struct totem *t = degraded_is_excluded();
 	struct probation *p = &t->peer[DEGRADED].probation;
 
+	t->quorum = TOTEM_QUORATE;
 	totem_probation_allow(t, true);
 	p->length_ns = 20 * SEC_NS;
 	p->stable_ns = p->answered_ns = t->now_ns;
