@@ -14,6 +14,7 @@
 #define SLOW_FACTOR		4		/* by which a late answer lengthens that */
 #define SLOW_PATIENCE_NS_MAX	SEC_NS
 #define SLOW_MEMORY_NS		SEC_NS		/* for rounds that open so soon afterwards */
+#define QUEUE_DELAYS		4		/* that an answer may spend behind transfers */
 #define RIVAL_PATIENCE_NS	SEC_NS		/* a late answer may change the majority */
 #define BACKUP_PATIENCE_NS	(5 * SEC_NS)	/* a backup needs all answers */
 #define BACKUP_LIFE_NS		(3 * BACKUP_PATIENCE_NS)
@@ -99,7 +100,7 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	if (round->late_ns == 0 || now_ns >= round->late_ns + SLOW_MEMORY_NS)
 		round->patience_ns = ROUND_PATIENCE_NS;
 	if (now_ns < round->transfer_ns)
-		round->patience_ns = most(round->patience_ns, 4 * pace_delay_ns(core));
+		round->patience_ns = most(round->patience_ns, QUEUE_DELAYS * pace_delay_ns(core));
 	if (core->backup_ns == NEVER)
 		snapshot_drop(core, &core->backup);
 	/* A command has come since the operator has seen an empty log. */
@@ -312,6 +313,26 @@ restore_is_open(const struct core *core)
 	    || (core->view.electorate.founding && core->view.lineage.restored != 0);
 }
 
+/* The leader's answer may queue behind the transfers of other groups.  A view without it would have
+ * no leader until its lease ends.  A new replica knows of that lease only from the answers. */
+static uint64_t
+leader_awaited_ns(const struct core *core)
+{
+	const struct round *round = &core->round;
+	uint64_t until_ns = round_hello(round, core->lease.holder) == NULL ? round->leader_ns : 0;
+
+	if (!round->rules->nodes || round->hello_count >= core->member_count)
+		return until_ns;
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct wire_hello *says = &round->hello[i]->says;
+
+		if (round_hello(round, says->holder) == NULL)
+			until_ns = most(until_ns, round->open_ns
+			    + least(says->holder_ns, QUEUE_DELAYS * pace_delay_ns(core)));
+	}
+	return until_ns;
+}
+
 /* False: the message is not valid. */
 bool
 round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
@@ -344,8 +365,7 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		round->close_ns = now_ns + BACKUP_PATIENCE_NS;
 	else
 		round->close_ns = now_ns + round->patience_ns;
-	if (round_hello(round, core->lease.holder) == NULL)
-		round->close_ns = most(round->close_ns, round->leader_ns);
+	round->close_ns = most(round->close_ns, leader_awaited_ns(core));
 	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
 		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST, 0,
 		    now_ns);

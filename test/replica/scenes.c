@@ -664,6 +664,27 @@ weights(void)
 }
 
 static void
+late_leader(void)
+{
+	struct node *leader = NULL;
+
+	scene_begin("a leader whose answers are late", "");
+	time_pass(LEASE_MS, true);
+	EACH(node)
+		if (node->core.status.leader_until_ns > now_ns)
+			leader = node;
+	check(leader != NULL, "a replica leads");
+	if (leader == NULL)
+		return;
+	leader->lag_ms = 100;
+	time_pass((unsigned int) (100 - now_ns / MS_NS % 100), true);
+	meet("0123", true);
+	check(nodes[3].core.round.open, "a new replica waits for it");
+	time_pass(2 * LEASE_MS, true);
+	check(leader->core.status.leader_until_ns > now_ns, "it keeps the lead");
+}
+
+static void
 shared_link(void)
 {
 	const uint64_t byte_ns = 80, base_ns = MS_NS;
@@ -712,6 +733,7 @@ main(void)
 	promised_term();
 	absent_nodes();
 	weights();
+	late_leader();
 	shared_link();
 	EACH(node)
 		core_free(&node->core);
