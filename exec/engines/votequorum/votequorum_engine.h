@@ -149,6 +149,8 @@ struct vq {
 	uint64_t looked_ns;		/* when the leases were looked at last */
 	uint64_t said_ns[VQ_WAIT_COUNT];	/* the log has named this end of a wait; 0: none */
 	uint64_t grace_ns;		/* after a pause of this node, they may return until then */
+	uint64_t resume_ns;		/* the others may resume until then */
+	uint64_t unanswered_ns;		/* how long this node has run while it waited for that */
 
 	struct vq_voters proposal;	/* of this node, for this ring */
 	bool proposing;			/* it has not been delivered yet */

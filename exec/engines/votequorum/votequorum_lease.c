@@ -10,6 +10,7 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define LATE_NS		(50 * MS_NS)	/* a timer that is later shows a pause of this node */
+#define ANSWER_NS	(500 * MS_NS)
 
 static uint64_t
 lease_ns(const struct vq *vq, size_t place)
@@ -73,10 +74,15 @@ vq_pause_look(struct vq *vq, uint64_t now_ns)
 {
 	const uint64_t due_ns = vq->timer[VQ_TIMER_LOOK];
 	const uint64_t pause_ns = now_ns - vq->looked_ns;
+	const bool has_paused = due_ns != 0 && now_ns > due_ns + LATE_NS;
 	uint64_t until_ns;
 
 	vq->looked_ns = now_ns;
-	if (due_ns == 0 || now_ns <= due_ns + LATE_NS)
+	if (vq->doubt_ns == 0)
+		vq->unanswered_ns = 0;
+	else if (!has_paused && now_ns < vq->resume_ns)
+		vq->unanswered_ns += pause_ns;
+	if (!has_paused)
 		return;
 	vq->timer[VQ_TIMER_LOOK] = now_ns;
 	/* The other nodes may have been stopped, too.  They get as long again to resume.  After a
@@ -84,6 +90,9 @@ vq_pause_look(struct vq *vq, uint64_t now_ns)
 	until_ns = now_ns + (pause_ns < vq->silence_ns ? pause_ns : vq->silence_ns + VQ_FORMING_NS)
 	    + (vq->doubt_ns == 0 ? VQ_GRACE_NS : 0);
 	vq->grace_ns = ns_later(vq->grace_ns, until_ns);
+	/* Nodes that paused with this one would have answered between its pauses. */
+	if (vq->unanswered_ns < ANSWER_NS)
+		vq->resume_ns = vq->grace_ns;
 	/* W9.  The storage could not be asked meanwhile, so it keeps its time to answer. */
 	vq->witness.open_ns = ns_sooner(vq->witness.open_ns + pause_ns, now_ns);
 	/* The device's witness may have voted for others, which ends the run of votes (rule 4). */

@@ -209,5 +209,5 @@ vq_sync_activate(void *instance)
 		vq->timer[VQ_TIMER_SHRINK] = vq_now_ns(vq) + vq->settings.shrink_window_ns;
 	vq_compute(vq);
 	if (vq->doubt_ns == 0)
-		vq->grace_ns = 0;
+		vq->grace_ns = vq->resume_ns = 0;
 }

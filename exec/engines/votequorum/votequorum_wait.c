@@ -150,8 +150,8 @@ vq_waits_of_doubt(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
 	const bool holds = may_hold(vq, now_ns, /* device= */ false);
 	const bool has_votes = holds && !vq_witness_is_undecided(vq);
 
-	if (now_ns < vq->grace_ns)
-		wait_add(waits, VQ_WAIT_PAUSED, vq->grace_ns);
+	if (now_ns < vq->resume_ns)
+		wait_add(waits, VQ_WAIT_PAUSED, vq->resume_ns);
 	if (now_ns < bound_ns && holds)
 		wait_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_WITNESS, bound_ns);
 	if (witness_ns != 0 && half_may_hold(vq, now_ns))
