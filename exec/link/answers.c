@@ -219,6 +219,12 @@ answer_was_prompt(const struct answers *a)
 }
 
 bool
+answers_were_slow(const struct answers *a)
+{
+	return a->peak_ns >= SLOW_NS;
+}
+
+bool
 answers_are_scarce(const struct answers *a)
 {
 	return a->points > 0 || answers_lost(a, 0xffff) >= 6 || answers_lack(a, ANSWERS_KEPT / 4);

@@ -227,6 +227,7 @@ bool answers_are_few(const struct answers *a);
 bool answers_stand_out(const struct answers *a, const struct answers *beside, enum grade grade);
 bool answers_are_worse(const struct answers *a, const struct answers *than);
 bool answers_are_scarce(const struct answers *a);
+bool answers_were_slow(const struct answers *a);
 bool answer_was_prompt(const struct answers *a);	/* the last one */
 bool answers_stay_lossy(const struct routing *r, const struct answers *a);
 bool answers_lose_alone(const struct routing *r, const struct answers *a, bool is_urgent);

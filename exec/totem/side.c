@@ -7,6 +7,7 @@
 #include "exec/totem/internal.h"
 
 #define SLOW_ROTATION_NS (1500 * MS_NS)
+#define LOSS_KEPT_NS	(3 * SEC_NS)	/* A slow member needs this to clear its record. */
 #define ASK_PAIR_NS	(250 * US_NS)	/* between probes of outsiders, for each pair */
 
 /* --- grades --- */
@@ -133,6 +134,23 @@ rejects_verdict(const struct totem *t, uint32_t slot, uint32_t accused)
 	    && !nodebits_has(&row->proposed, SELF);
 }
 
+/* Brief outages of this node cost a slow member far more answers than a prompt one.  So while this
+ * peer loses some too, that member has the time of one that is only slow. */
+static bool
+may_share_loss(const struct totem *t, uint32_t slot, uint32_t accused)
+{
+	const struct answers *its = &t->peer[accused].paths.answers;
+	const uint64_t lost_ns = t->peer[slot].paths.answers.gap_ns;
+	const bool has_just_lost = lost_ns != 0
+	    && t->now_ns < lost_ns + LOSS_KEPT_NS + 2 * its->peak_ns;
+
+	if (!has_just_lost || !answers_were_slow(its) || !peer_is_member(t, accused))
+		return false;
+	if (t->peer[accused].given_up != TOTEM_CAUSE_NONE || peer_grade(t, accused) <= GRADE_SLOW)
+		return false;
+	return t->now_ns < stall_slow_deadline_ns(t, accused);
+}
+
 static bool
 is_on_side(const struct totem *t, uint32_t slot, struct side side)
 {
@@ -153,6 +171,8 @@ is_on_side(const struct totem *t, uint32_t slot, struct side side)
 		return true;
 	/* The side must be able to form a ring. */
 	if (peer_is_accused(t, slot) || rejects_verdict(t, slot, side.without))
+		return false;
+	if (may_share_loss(t, slot, side.without))
 		return false;
 	return answers_stand_out(&t->peer[side.without].paths.answers, answers,
 	    peer_grade(t, side.without));

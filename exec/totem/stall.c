@@ -16,6 +16,7 @@
 #define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
 #define IDLE_NS		SEC_NS
 #define RECOVERED_NS	(1500 * MS_NS)
+#define CHANGE_NS	(10 * QUICK_NS)	/* for a new ring with a slightly slow member */
 #define SLOW_LIMIT_NS	(25 * SEC_NS)
 
 /* D7.  This node and all its sound peers but that one, even if they are only a half. */
@@ -263,6 +264,8 @@ peer_look(struct totem *t, uint32_t slot)
 		peer->degraded_ns = t->now_ns;
 	else if (has_recovered(t, slot))
 		peer->recovered_ns = t->now_ns;
+	if (grade >= GRADE_SILENT && peer->standing == STANDING_SICK)
+		t->stall.blocked_ns = t->now_ns;
 	/* D6.  A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
 		t->stall.excused_ns = peer->silent_ns = t->now_ns;
@@ -312,6 +315,12 @@ sick_deadline_ns(const struct totem *t, uint32_t slot)
 	return ns_later(shared_ns, served_ns + totem_verdict_ns(&t->timing));
 }
 
+static bool
+is_slightly_slow(const struct peer *peer)
+{
+	return peer->standing == STANDING_SLOW && peer->paths.answers.peak_ns < QUICK_NS;
+}
+
 static uint64_t
 deadline_ns(const struct totem *t, uint32_t slot)
 {
@@ -326,7 +335,9 @@ deadline_ns(const struct totem *t, uint32_t slot)
 	 * and their new promises would outlast a verdict. */
 	if (is_open && runs)
 		return NEVER;
-	return stall_slow_deadline_ns(t, slot);
+	/* D3.  A member that is only slightly slow does not pay for the stall of a worse one. */
+	return ns_later(stall_slow_deadline_ns(t, slot),
+	    is_slightly_slow(&t->peer[slot]) ? t->stall.blocked_ns + CHANGE_NS : 0);
 }
 
 void

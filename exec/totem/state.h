@@ -404,6 +404,7 @@ struct stall {
 	uint64_t since_ns, rotated_ns;
 	uint64_t cleared_ns;		/* when all standings were last good */
 	uint64_t marked_ns;		/* when the last sick member fell sick */
+	uint64_t blocked_ns;		/* when a sick member was last silent or lossy */
 	uint64_t excused_ns;		/* no loss is charged for the time before */
 	uint64_t busy_ns;		/* the last rotation that was not idle */
 	uint64_t closed_ns;		/* when the programs last waited for the synchronisation */

@@ -9,6 +9,7 @@ cluster_tests += test/cluster/bridge.test
 cluster_tests += test/cluster/bypass.test
 EXTRA_DIST += test/cluster/bypass.bash
 cluster_tests += test/cluster/sick.test test/cluster/deadline.test test/cluster/probation.test
+cluster_tests += test/cluster/slow_member.test
 EXTRA_DIST += test/cluster/sick.bash test/cluster/sick_scenes.bash
 cluster_tests += test/cluster/prefix.test
 EXTRA_DIST += test/cluster/prefix.bash

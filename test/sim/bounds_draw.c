@@ -317,6 +317,20 @@ bad_day_draw_flapping(uint64_t seed)
 	return day;
 }
 
+/* Such outages get no node marked, but they cost it most answers of the slow one. */
+static void
+outages_shorten(struct prng *prng, struct bad_day *day)
+{
+	struct sickness *slow = &day->sick[0], *flapping = &day->sick[1];
+
+	slow->in.delay_ns = slow->out.delay_ns = dice(prng, 60, 400) * MS_NS;
+	flapping->at_ns /= 3;
+	flapping->outage_ns = dice(prng, 60, 450) * MS_NS;
+	flapping->between_ns = dice(prng, 200, 700) * MS_NS;
+	flapping->outages = dice(prng, 12, 18);
+	day->span_ns = 25 * SEC_NS;
+}
+
 /* One node has short outages while a very slow one prolongs the restart of a third.  The two often
  * make a half that wins the tie, so each side could exclude the other. */
 struct bad_day
@@ -346,5 +360,7 @@ bad_day_draw_overlap(uint64_t seed)
 	day.change = (enum change) dice(&prng, CHANGE_STOP, CHANGE_KILL);
 	day.change_at_ns = dice(&prng, 1, 3000) * MS_NS;
 	day.down_ns = dice(&prng, 300, 4000) * MS_NS;
+	if (seed % 3 == 2)
+		outages_shorten(&prng, &day);
 	return day;
 }

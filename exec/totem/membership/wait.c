@@ -186,7 +186,7 @@ waits_look(struct totem *t)
 		if (wait.until_ns <= t->now_ns)
 			continue;
 		gather->due_ns = ns_sooner(gather->due_ns, wait.until_ns);
-		if (wait.reason == WAIT_SETTLING && (facts & FACT_MATE) == 0)
+		if (wait.reason == WAIT_SETTLING && !nodebits_has(&t->ours->set, slot))
 			gather->settles = true;
 		else
 			nodebits_add(&gather->expected, slot);
