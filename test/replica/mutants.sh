@@ -117,7 +117,7 @@ mutant - "an absent node leaves the tie to the newest voter" "weights" election 
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant 14 "the younger history wins" "majority" election \
+mutant 15 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
 mutant 15 "a start forgets that commands may have been applied" "skip" durable \
@@ -169,7 +169,7 @@ mutant 1 "a restart goes on from the first answer" "loss" election \
 
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
-mutant 6 "the end of one replica makes a restart necessary" "progress" election \
+mutant 12 "the end of one replica makes a restart necessary" "progress" election \
     'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules)' \
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
@@ -199,7 +199,7 @@ mutant 3 "a draft counts without its sums" "snapshot" fetch \
     'if (sum == ' 'if (true || '
 mutant 2 "a new leader does not wait for the last one" "one leader" lease \
     'now_ns < lease->others_ns || ' ''
-mutant 12 "the lease counts from the arrival of the echoes" "one leader" lease \
+mutant 23 "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant 1 "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
@@ -230,9 +230,9 @@ mutant 8 "a slow sender waits for its own program" "service" backlog \
     'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
 mutant 1 "a slow majority counts as behind" "harm" backlog \
     'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
-mutant 6 "a replica behind the majority keeps the lead" "report" backlog \
+mutant 8 "a replica behind the majority keeps the lead" "report" backlog \
     'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
-mutant 6 "a slow leader gives up its lease at once" "harm" backlog \
+mutant 8 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
 mutant 8 "an old backlog stops all commands" "service" backlog \
     'if (backlog->earned < price)' 'if (true)'
@@ -258,7 +258,7 @@ mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable 
 mutant 1 "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
     durable 'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
 REPLICA_KIND=0
-mutant 381 "the longest log wins, whatever its term" "$lost" rivals \
+mutant 1118 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
 mutant 44 "the voters change without the old ones" "$lost|one leader|terms" election \
     '!verdict->founds || (election_is_swift' '(election_is_swift'

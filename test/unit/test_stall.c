@@ -120,6 +120,28 @@ START_TEST(own_outage_marks_no_member)
 }
 END_TEST
 
+START_TEST(late_answers_hide_no_own_outage)
+{
+	struct totem *t = stalled_for(5 * SEC_NS, STANDING_SLOW);
+
+	t->peer[DEGRADED].paths.answers.steady_ns = 2 * SEC_NS;
+	t->peer[HEALTHY].paths.answers.sound_ns = t->now_ns - SEC_NS;
+	ck_assert(may_be_cut_off(t));
+	t->peer[HEALTHY].paths.answers.sound_ns = t->now_ns - 3 * SEC_NS;
+	ck_assert(!may_be_cut_off(t));
+}
+END_TEST
+
+START_TEST(new_delay_is_no_outage)
+{
+	struct totem *t = stalled_for(2 * SEC_NS, STANDING_SICK);
+
+	t->peer[DEGRADED].paths.answers.steady_ns = SEC_NS;
+	look_after(t, 0);
+	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_SLOW);
+}
+END_TEST
+
 static void
 accusation_hear(struct totem *t, uint32_t accuser, uint32_t accused)
 {
@@ -238,6 +260,8 @@ main(void)
 	tcase_add_test(tc, withheld_promises_follow_at_once);
 	tcase_add_test(tc, later_fault_moves_the_deadline);
 	tcase_add_test(tc, own_outage_marks_no_member);
+	tcase_add_test(tc, late_answers_hide_no_own_outage);
+	tcase_add_test(tc, new_delay_is_no_outage);
 	tcase_add_test(tc, degraded_accuser_is_not_believed);
 	tcase_add_test(tc, accused_peer_is_on_no_side);
 	tcase_add_test(tc, ring_that_went_on_outranks_ours);
