@@ -307,8 +307,12 @@ sick_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 	const uint64_t shared_ns = t->stall.marked_ns + span_ns(t);
+	/* After a pause, the token overtakes the answers that would have cleared the mark (D2). */
+	const bool has_only_paused = t->stall.served_ns > t->peer[slot].sick_ns + FELT_NS
+	    && answers->gap_ns < t->stall.since_ns;
+	const uint64_t gap_end_ns = t->stall.served_ns + (has_only_paused ? RECOVERED_NS : 0);
 	/* A repeated token may still reach a member that answers too rarely to be found lossy. */
-	const uint64_t served_ns = ns_sooner(t->stall.served_ns, peer_due_ns(t, slot));
+	const uint64_t served_ns = ns_sooner(gap_end_ns, peer_due_ns(t, slot));
 
 	if (answers->is_lossy || answers->steady_ns >= QUICK_NS)
 		return shared_ns;
