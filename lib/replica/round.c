@@ -78,12 +78,18 @@ round_end(struct round *round)
 	round->close_ns = NEVER;
 }
 
-void
-round_forget(struct core *core, uint64_t now_ns)
+static void
+round_leave(struct core *core, uint64_t now_ns)
 {
 	view_end(core, now_ns);
 	round_end(&core->round);
 	core->round.term = core->round.opener = core->round.again_ns = 0;
+}
+
+void
+round_forget(struct core *core, uint64_t now_ns)
+{
+	round_leave(core, now_ns);
 	core->round.prompt_count = 0;
 }
 
@@ -92,7 +98,7 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 {
 	struct round *round = &core->round;
 
-	round_forget(core, now_ns);
+	round_leave(core, now_ns);
 	round->term = head->term;
 	round->opener = head->sender;
 	round->open = true;
@@ -235,15 +241,18 @@ round_conclude(struct core *core, enum edition edition, uint64_t flags, uint64_t
 
 /* A member that speaks after the round has ended without it was only slow.  It may have lost its
  * vote, and then asks for another round, for which others are too slow.  So that one waits longer.
- * A frozen member says nothing, and lengthens no wait. */
+ * Its answer may even come after the next round has opened.  A frozen member says nothing, and
+ * lengthens no wait. */
 void
 round_late_notice(struct core *core, const struct wire_head *head, uint64_t now_ns)
 {
 	struct round *round = &core->round;
+	const bool is_current = head->term == round->term && head->opener == round->opener;
+	const bool is_late = is_current ? !round->open : head->term < round->term;
 
-	if (round->prompt_count == 0 || head->term != round->term || head->opener != round->opener)
+	if (round->prompt_count == 0 || !is_late)
 		return;
-	assert(!round->open && round->patience_ns >= ROUND_PATIENCE_NS);
+	assert(round->patience_ns >= ROUND_PATIENCE_NS);
 	/* The sender of a ROUND is a process, and no id. */
 	if (head->type == WIRE_ROUND)
 		return;

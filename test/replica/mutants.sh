@@ -216,6 +216,8 @@ mutant 94 "an older replica blocks weighted voters" "progress" round \
 REPLICA_KIND=0
 unset REPLICA_NODES
 REPLICA_LARGE=yes
+mutant 7300482 "an answer to an earlier round is not late" "rest|progress" round \
+    ': head->term < round->term;' ': false;'
 mutant 4 "a late answer does not lengthen the next round" "rest|progress" round \
     'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
 mutant 1 "each leader beats at times of its own" "rest" lease \
