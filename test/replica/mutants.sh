@@ -213,11 +213,12 @@ mutant 34 "half of the nodes win a tie" "nodes" voters \
 REPLICA_KIND=1
 mutant 94 "an older replica blocks weighted voters" "progress" round \
     '!round->rules->nodes && round_elects_weighted(core)' 'false'
-REPLICA_KIND=0
+REPLICA_KIND=2
 unset REPLICA_NODES
 REPLICA_LARGE=yes
 mutant 7300482 "an answer to an earlier round is not late" "rest|progress" round \
     ': head->term < round->term;' ': false;'
+REPLICA_KIND=0
 mutant 4 "a late answer does not lengthen the next round" "rest|progress" round \
     'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
 mutant 1 "each leader beats at times of its own" "rest" lease \
