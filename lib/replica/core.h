@@ -339,6 +339,7 @@ struct core {
 	uint64_t promised, proposed;
 	uint64_t run_id;		/* the id that this process began with */
 	bool witness;			/* there has been a state; the host may set it too */
+	bool knows_stored;		/* a member has had its state in a directory */
 	bool unsure;			/* the host sets it if its node may have forgotten one */
 	bool unmarked;			/* the host sets it, and a start awaits core_marked() */
 	bool overflows;			/* and this if its daemon had no room for some names */

@@ -93,7 +93,8 @@ hello_flags(const struct core *core, uint64_t now_ns)
 {
 	const bool damaged = core->disk.damaged && core->origin == 0;
 	const bool may_be_lost = core->witness || (core->unsure && core->overflows);
-	const bool awaits = core->settings.waits_if_lost && may_be_lost && core->origin == 0;
+	const bool may_return = core->knows_stored || (core->settings.waits_if_lost && may_be_lost);
+	const bool awaits = may_return && core->origin == 0;
 	const bool restarts = core->restart != RESTART_NONE && !restart_is_suspended(core);
 	/* A first start must not overtake the restart, because it may take another state. */
 	const bool whole = core->whole && !restart_is_suspended(core);

@@ -159,7 +159,10 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 		round->hello[round->hello_count++] = hello;
 	else
 		round->preface[round->preface_count++] = hello;
-	core->witness |= hello->says.origin != 0 && !hello->electorate.founding;
+	if (hello->says.origin != 0 && !hello->electorate.founding) {
+		core->witness = true;
+		core->knows_stored |= hello->electorate.durable_from != 0;
+	}
 	return true;
 }
 

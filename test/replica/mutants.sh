@@ -90,6 +90,8 @@ done
 driver=scenes
 mutant - "a round does not wait for the replica with the backup" "a slow founder" round \
     'core->view.electorate.founding && core->view.lineage.restored != 0' 'false'
+mutant - "successors forget a state on disk" "an interrupted deployment" round \
+    'hello->electorate.durable_from != 0' 'false'
 mutant - "an empty voter always counts" "two histories" election \
     'weight -= empty_weight;' ';'
 mutant - "rounds do not hand promises on" "promises" lease \
@@ -213,6 +215,9 @@ mutant 34 "half of the nodes win a tie" "nodes" voters \
 REPLICA_KIND=1
 mutant 94 "an older replica blocks weighted voters" "progress" round \
     '!round->rules->nodes && round_elects_weighted(core)' 'false'
+REPLICA_KIND=3
+mutant 7303055 "a new replica starts empty while the old one is down" "one order" hello \
+    'core->settings.waits_if_lost && may_be_lost' 'false'
 REPLICA_KIND=2
 unset REPLICA_NODES
 REPLICA_LARGE=yes

@@ -525,6 +525,8 @@ process_step(struct process *p)
 			process_start(p);
 		p->joined = true;
 		p->taken = run.number;
+		if (run.watcher == NULL)
+			p->is_marked = run.waits_if_lost && run.node_logged[p->node] > 0;
 		p->core.witness |= p->is_marked;
 		NEW_OR_RELEASED(history_read(p), (void) 0);
 		/* Older libraries lack TRAIT_BY_NODES.  message_make_old() adds their flag. */

@@ -684,6 +684,27 @@ late_leader(void)
 	check(leader->core.status.leader_until_ns > now_ns, "it keeps the lead");
 }
 
+/* All old replicas end while their successors fetch the state. */
+static void
+interrupted_deployment(bool is_stored)
+{
+	scene_begin("an interrupted deployment", "345");
+	(void) acknowledges(0);
+	for (int i = 0; i < 3; i++)
+		nodes[i].core.electorate.durable_from = is_stored;
+	meet("012345", true);
+	EACH(node)
+		node->misses = 0;
+	meet("345", true);
+	if (!is_stored) {
+		check(acknowledges(3) && nodes[3].state == 1, "a state in memory is lost");
+		return;
+	}
+	check(!acknowledges(3), "the successors wait for a state on disk");
+	meet("012345", true);
+	check(acknowledges(3) && nodes[3].state == 2, "and get it when the old replicas return");
+}
+
 static void
 shared_link(void)
 {
@@ -734,6 +755,8 @@ main(void)
 	absent_nodes();
 	weights();
 	late_leader();
+	interrupted_deployment(false);
+	interrupted_deployment(true);
 	shared_link();
 	EACH(node)
 		core_free(&node->core);

@@ -291,6 +291,9 @@ nodes_draw(bool has_spares)
 	run.downgrades = (run.kind == WITH_OLD || run.kind == ON_DISK) && below(2) == 0;
 	run.checks_nodes = run.kind != WITH_OLD && !run.downgrades && !run.closes
 	    && !run.loses_majority;
+	/* All replicas with the state may be down at once.  A full set of new ones that has never
+	 * heard from them cannot tell that from deleted directories, and would start empty. */
+	run.waits_if_lost = run.durable && run.process_count >= 2 * run.count;
 }
 
 static void
