@@ -160,7 +160,7 @@ REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
-mutant 17 "a restore waits for all replicas" "restore" view \
+mutant 23 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
 mutant 7 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
