@@ -54,6 +54,7 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->log_term = hello.says.log_term;
 	core->start = (replica_start_t) hello.preface.start;
 	core->witness |= hello_has(&hello, HELLO_WITNESS);
+	core->knows_stored |= hello_has(&hello, HELLO_KNOWS_STORED);
 	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
 	core->lineage = hello.lineage;
 	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);

@@ -115,6 +115,7 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	    ? HELLO_RESTORING : 0u)
 	    | (core->failed != 0 ? HELLO_FAILED : 0u)
 	    | (core->witness ? HELLO_WITNESS : 0u)
+	    | (core->knows_stored && core->origin == 0 ? HELLO_KNOWS_STORED : 0u)
 	    | (core->unsure ? 0u : HELLO_SURE)
 	    | (core->backup.data != NULL ? HELLO_REPLACES : 0u);
 }

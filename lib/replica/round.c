@@ -137,6 +137,21 @@ hello_get(struct round *round, uint64_t id)
 	return calloc(1, sizeof(struct hello));
 }
 
+/* A state on disk may return, even after this replica has restarted without it. */
+static void
+state_notice(struct core *core, const struct hello *hello)
+{
+	const bool has_state = hello->says.origin != 0 && !hello->electorate.founding;
+	const bool is_stored = has_state && hello->electorate.durable_from != 0;
+	const bool is_news = core->origin == 0 && !core->knows_stored;
+
+	core->witness |= has_state;
+	if (is_stored && is_news) {
+		core->knows_stored = true;
+		core->disk.serial++;
+	}
+}
+
 static bool
 answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, struct reader body)
 {
@@ -159,10 +174,7 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 		round->hello[round->hello_count++] = hello;
 	else
 		round->preface[round->preface_count++] = hello;
-	if (hello->says.origin != 0 && !hello->electorate.founding) {
-		core->witness = true;
-		core->knows_stored |= hello->electorate.durable_from != 0;
-	}
+	state_notice(core, hello);
 	return true;
 }
 

@@ -109,6 +109,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return " Start the others, or use corosync-replicatool salvage or restore.";
 	if (verdict->lacks == LACKS_HISTORY)
 		return " Start the others, or use corosync-replicatool restore or restart.";
+	if (verdict->lacks == LACKS_STATE && round_count(&core->round, HELLO_KNOWS_STORED) > 0)
+		return " Start the old replicas. If they are gone, use corosync-replicatool "
+		    "restore, or restart --force to begin empty.";
 	if (verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_RECORD)
 		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
