@@ -99,6 +99,16 @@ missing_print(char text[NODES_TEXT_BYTES], const char *title, const struct missi
 		text[0] = '\0';
 }
 
+/* Each new replica of a group on disk waits, but only wait_if_lost hints at a late volume. */
+static bool
+volumes_are_awaited(const struct core *core)
+{
+	const uint32_t new_count = core->settings.waits_if_lost ? 0
+	    : round_count(&core->round, HELLO_KNOWS_STORED);
+
+	return round_count(&core->round, HELLO_AWAITS) > new_count;
+}
+
 static const char *
 remedy_find(const struct core *core, const struct verdict *verdict, const struct missing *missing)
 {
@@ -121,7 +131,7 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 	if (round_count(&core->round, HELLO_DAMAGED) > 0)
 		return " A directory is damaged. If the others are lost, use "
 		    "corosync-replicatool restart.";
-	if (round_count(&core->round, HELLO_AWAITS) > 0)
+	if (volumes_are_awaited(core))
 		return " Mount their volumes. If these are lost, use corosync-replicatool restart.";
 	if (missing->has_other_directory)
 		return " Start them with their last directories, or else use "

@@ -150,11 +150,11 @@ REPLICA_MISTAKE=deployment
 mutant 2 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
 REPLICA_MISTAKE=thin-link
-mutant 2 "a transfer ignores its window" "transfer" offer \
+mutant 4 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
-mutant 2 "the window of a transfer ignores the delay" "transfer" pace \
+mutant 4 "the window of a transfer ignores the delay" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' 'NEVER'
-mutant 2 "the window of a transfer does not grow" "transfer" pace \
+mutant 7 "the window of a transfer does not grow" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
@@ -165,7 +165,7 @@ mutant 23 "a restore waits for all replicas" "restore" view \
 mutant 7 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
-mutant 1 "a restart goes on from the first answer" "loss" election \
+mutant 9 "a restart goes on from the first answer" "loss" election \
     'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
     'restarter != NULL ? round->hello[0] : best;'
 
@@ -216,7 +216,7 @@ REPLICA_KIND=1
 mutant 94 "an older replica blocks weighted voters" "progress" round \
     '!round->rules->nodes && round_elects_weighted(core)' 'false'
 REPLICA_KIND=3
-mutant 7303055 "a new replica starts empty while the old one is down" "one order" hello \
+mutant 773 "a new replica starts empty while the old one is down" "one order" hello \
     'core->settings.waits_if_lost && may_be_lost' 'false'
 REPLICA_KIND=2
 unset REPLICA_NODES

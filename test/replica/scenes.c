@@ -701,6 +701,9 @@ interrupted_deployment(bool is_stored)
 		return;
 	}
 	check(!acknowledges(3), "the successors wait for a state on disk");
+	meet("2345", true);
+	check(strstr(nodes[3].core.status.reason, "Missing") != NULL
+	    && strstr(nodes[3].core.status.reason, "volumes") == NULL, "no volume is blamed");
 	meet("012345", true);
 	check(acknowledges(3) && nodes[3].state == 2, "and get it when the old replicas return");
 }
