@@ -43,6 +43,19 @@ majority_refusal(const struct group *group)
 	    running_count(group));
 }
 
+static bool
+node_has_two_histories(const struct group *group, const struct member *named)
+{
+	MEMBERS_FOREACH(member, group) {
+		const uint64_t origin = member->says[REPORT_ORIGIN];
+		const bool differs = origin != 0 && origin != named->says[REPORT_ORIGIN];
+
+		if (member->nodeid == named->nodeid && differs)
+			return named->says[REPORT_ORIGIN] != 0;
+	}
+	return false;
+}
+
 const char *
 restart_refusal(const struct group *group, const struct member *survivor, bool chosen, bool force)
 {
@@ -54,6 +67,9 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	    && (!chosen || !survivor->says[REPORT_ORIGIN]))
 		return "The replicas have rival histories. Look at the status, and name a node "
 		    "that has the right one with --node. The others then stop, and keep theirs.";
+	if (chosen && node_has_two_histories(group, survivor))
+		return refusal("The replicas on node %" PRIu32 " have different histories. Stop "
+		    "those with the unwanted one.", survivor->nodeid);
 	MEMBERS_FOREACH(member, group)
 		if (chosen && member->says[REPORT_USER] == 0)
 			return refusal("The replica on node %" PRIu32 " is too old for --node, or "
