@@ -19,6 +19,9 @@ dist_pkgdata_SCRIPTS = packaging/stale-programs
 DEB_VERSION =
 # The secret key of gpg that signs the repository.
 DEB_KEY =
+# "make qualify" sets these to build in another release of Debian.
+deb_dir = deb
+deb_prefix =
 EXTRA_DIST += packaging/repository
 .PHONY: deb packages-version
 packages-version:
@@ -27,17 +30,18 @@ packages-version:
 	    { echo "debian/changelog or packaging/corosync.spec has another version"; exit 1; }
 deb: packages-version
 	test -z "$(DEB_KEY)" || gpg --list-secret-keys -- "$(DEB_KEY)" > /dev/null
-	rm -rf deb && mkdir deb
-	$(MAKE) distdir distdir=deb/source
-	test -z "$(DEB_VERSION)" || sed -i '1s/(.*)/($(DEB_VERSION))/' deb/source/debian/changelog
-	cd deb/source && env -u MAKEFLAGS -u MFLAGS -u MAKELEVEL CC="$(CC)" \
+	rm -rf $(deb_dir) && mkdir $(deb_dir)
+	$(MAKE) distdir distdir=$(deb_dir)/source
+	test -z "$(DEB_VERSION)" || \
+	    sed -i '1s/(.*)/($(DEB_VERSION))/' $(deb_dir)/source/debian/changelog
+	cd $(deb_dir)/source && env -u MAKEFLAGS -u MFLAGS -u MAKELEVEL CC="$(CC)" $(deb_prefix) \
 	    dpkg-buildpackage -b -us -uc -j"$$(nproc)" >../build.log 2>&1 || \
 	    { tail -n 30 ../build.log; exit 1; }
-	rm -rf deb/source
-	$(srcdir)/packaging/repository deb "$(DEB_KEY)"
+	rm -rf $(deb_dir)/source
+	$(srcdir)/packaging/repository $(deb_dir) "$(DEB_KEY)"
 	PYTHONPATH=$(srcdir)/tools/setup python3 -B -m corosync_setup.carrier \
-	    deb/corosync-setup $(VERSION)
-	@echo "The packages are in $(abs_builddir)/deb"
+	    $(deb_dir)/corosync-setup $(VERSION)
+	@echo "The packages are in $(abs_builddir)/$(deb_dir)"
 
 # "make rpm" leaves packages with the names of Fedora's in rpm/RPMS.  On another distribution the
 # packages that the build needs have other names: RPMBUILD_FLAGS=--nodeps.
@@ -54,7 +58,7 @@ rpm: packages-version dist
 clean-local: packages-clean
 .PHONY: packages-clean
 packages-clean:
-	rm -rf deb deb-released rpm rpm.log qualify qualify.*
+	rm -rf deb deb.* deb-released* rpm rpm.log qualify qualify.*
 
 TESTS += test/unit/test_from_distribution.sh
 EXTRA_DIST += test/unit/test_from_distribution.sh
@@ -66,7 +70,7 @@ EXTRA_DIST += test/unit/test_long.sh test/long.skips
 EXTRA_DIST += test/package/install.test test/package/packages.test test/package/tree.bash \
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \
 	test/systemd/systemd.test test/cluster/conversion.test test/package/release \
-	test/package/upgrade.test test/package/rpm.test
+	test/package/upgrade.test test/package/rpm.test test/package/in-suite
 .PHONY: check-archive check-packages check-systemd
 check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/packages.test deb

@@ -66,13 +66,14 @@ step_key() { bearable=(write reload); order key; }
 step_sync() { bearable=(reload wait); order sync; }
 
 port_now() { sed -n 's/.*mcastport: //p' "$(file "$at")" | grep . || echo 5405; }
+port_draw() { needed_port=$((5500 + ($(port_now) + 1 + RANDOM % 2) % 5500 % 3)); }
 
 # An administrator may also write the port into one file, and let sync bring it to the others.
 step_port()
 {
 	local key=totem.interface.0.mcastport old
 	old=$(port_now)
-	needed_port=$((5500 + (old + 1 + RANDOM % 2) % 5500 % 3))
+	port_draw
 	bearable=(write reload wait)
 	if [ -n "$wanted_well" ] && has mcastport && ((RANDOM % 2)); then
 		sed -i "s/mcastport: .*/mcastport: $needed_port/" "$(file "$at")"

@@ -4,8 +4,9 @@
 # Minimal Debian systems for the tests of the packages, sourced by bash as root.  The base has the
 # distribution's own cluster packages.  It is made once and cached outside the source tree.  Each
 # test works on an overlay of it, in mount, network and process namespaces of its own, so nothing
-# that runs there reaches this machine or its network.
-tree_cache=${CLUSTER_TREES:-/var/cache/cluster-executive}
+# that runs there reaches this machine or its network.  TREE_SUITE names another release of Debian
+# than that of this machine.
+tree_cache=${CLUSTER_TREES:-/var/cache/cluster-executive}${TREE_SUITE:+/$TREE_SUITE}
 tree_packages="corosync pacemaker pacemaker-cli-utils corosync-qdevice systemd-sysv dbus iproute2
 	logrotate openssh-client procps"
 
@@ -30,7 +31,7 @@ tree_chroot()			# DIRECTORY COMMAND...
 # No service starts while the base is made.
 tree_make()			# DIRECTORY MIRROR
 {
-	debootstrap --variant=minbase "$VERSION_CODENAME" "$1" "$2" || return 1
+	debootstrap --variant=minbase "${TREE_SUITE:-$VERSION_CODENAME}" "$1" "$2" || return 1
 	apt-config dump | grep -E '^Acquire::(Check|https?::|Index)' \
 	    > "$1/etc/apt/apt.conf.d/90host"
 	cp -L /etc/resolv.conf "$1/etc/resolv.conf"
@@ -46,12 +47,11 @@ tree_base()
 {
 	local mirror base=$tree_cache/base wanted
 	. /etc/os-release
-	wanted="$VERSION_CODENAME $(echo $tree_packages)"
+	wanted="${TREE_SUITE:-$VERSION_CODENAME} $(echo $tree_packages)"
 	[ "$(cat "$base.stamp" 2> /dev/null)" != "$wanted" ] || return 0
 	command -v debootstrap > /dev/null || skip_all "debootstrap is not installed"
 	mirror=$(tree_mirror)
 	[ -n "$mirror" ] || skip_all "apt knows no mirror with packages of this release"
-	mkdir -p "$tree_cache"
 	rm -rf --one-file-system "$base" "$base.stamp"
 	tree_make "$base" "$mirror" > "$base.log" 2>&1 ||
 		skip_all "a minimal Debian could not be made, see $base.log"
@@ -63,7 +63,8 @@ tree_enter()			# SCRIPT ARGUMENT...
 {
 	[ -z "${TREE_INSIDE-}" ] || return 0
 	[ "$(id -u)" -eq 0 ] || skip_all "needs root"
-	tree_base
+	mkdir -p "$tree_cache"
+	{ flock 8; tree_base; } 8> "$tree_cache/lock"
 	TREE_INSIDE=1 exec unshare --mount --net --uts --ipc --pid --fork --kill-child \
 	    --mount-proc bash "$@"
 }

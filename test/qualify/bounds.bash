@@ -41,7 +41,7 @@ timeouts_set()		# [ARGUMENT...]
 	token=$(conf_value token 3000)
 	before=$(token_timeout_ms "$token" "$nodes")
 	case $* in
-	"set totem.token="*) token=${2#*=} ;;
+	*" totem.token="*) token=${2#*=} ;;
 	"add "*) nodes=$((size + 1)) ;;
 	"remove "*) nodes=$((size - 1)) ;;
 	esac

@@ -10,7 +10,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
 
 harmless_kinds=(loss link limit mtu blink hiccup patience full stuck replica_crash replica_stop
-    bridge reboot arbiter pause_under outage_under)
+    bridge reboot arbiter pause_under outage_under sbd_disk)
 fatal_kinds=(power wipe crash hang freeze partition cable cut sick pause_over outage_over)
 
 # --- costs ----------------------------------------------------------------------------------------
@@ -26,6 +26,12 @@ nodes_take()		# I...
 	spare=$((spare - $#))
 	taken+=("$@")
 	round_losses=$((${#taken[@]} + absent_count))
+}
+
+# No node or vote may be lost in this round.
+all_stay()
+{
+	((absent_count + ${#taken[@]} == 0)) && [[ $step != @(add|device|witness) ]] && spare=0
 }
 
 others_than()		# I...
@@ -45,6 +51,7 @@ doom_side()		# CAUSES I...
 
 is_untouched() { [[ " ${taken[*]} " != *" $1 "* ]] && machine_on "$1"; }
 was_used() { [[ " ${kinds_used[*]} " == *" $1 "* ]]; }
+sbd_disk_lose() { [ "$fencing" != disk ] || on "$1" touch /run/no-disk; }
 has_two_links() { has ring1_addr && [ "$step" != link ]; }
 
 # --- fatal faults ---------------------------------------------------------------------------------
@@ -84,7 +91,7 @@ freeze_begin()
 {
 	doom 'pause|silence' "$a"
 	echo 1 > "$cgroup/n$a/cgroup.freeze"
-	[ "$fencing" = sbd ] || return 0
+	[ "$fencing" != switch ] || return 0
 	# Nobody feeds the watchdog.
 	{ sleep "$sbd_seconds"; machine_off "$a" watchdog; } &
 	disown $!
@@ -122,7 +129,14 @@ cable_pulled()
 	done
 }
 cable_fits() { nodes_take "$a"; }
-cable_begin() { doom_side partition "$a"; cable_pulled; }
+
+# The disk of sbd may be behind that cable too.  Only the watchdog can then reset the node.
+cable_begin()
+{
+	((dice % 2 == 0 || size == 2)) || sbd_disk_lose "$a"
+	doom_side partition "$a"
+	cable_pulled
+}
 cable_end() { drops_end; }
 
 cut_fits() { dice=$((1 + dice % 2)); nodes_take "$a"; }
@@ -310,12 +324,26 @@ reboot_end()
 	machine_boot "$a"
 }
 
-# The nodes have quorum without the arbiter only if none is absent.
-arbiter_fits()
+# Healthy nodes survive without the disk of sbd, for longer than its watchdog timeout.
+sbd_disk_fits() { [ "$fencing" = disk ] && all_stay; }
+sbd_disk_begin() { local i; for i in "${members[@]}"; do sbd_disk_lose "$i"; done; }
+sbd_disk_shows()
 {
-	has 'model: net\|witness_id' && ((absent_count + ${#taken[@]} == 0)) &&
-		[[ $step != @(add|device|witness) ]] && spare=0
+	sleep $((sbd_seconds + 5))
+	on "$a" journalctl --since -2min --unit sbd | grep -q "Majority of devices lost"
 }
+sbd_disk_end()
+{
+	local i
+	for i in "${members[@]}"; do
+		on "$i" rm /run/no-disk
+	done
+	# sbd tries the disk again every 5 s.
+	sleep 7
+}
+
+# The nodes have quorum without the arbiter only if none is absent.
+arbiter_fits() { has 'model: net\|witness_id' && all_stay; }
 arbiter_begin()
 {
 	if has witness_id; then fsfreeze -f "$work/storage"; else machine_off 6 power; fi

@@ -50,7 +50,7 @@ test_layer_make()	# DIRECTORY
 	work=/srv fence_agent > "$1/usr/sbin/fence_switch"
 	chmod +x "$1/usr/lib/ocf/resource.d/test/place" "$1/usr/sbin/fence_switch"
 	cp "$fault" "$(program test/cluster/witness)" "$(program test/replica/worker)" \
-	    "$work/share/"
+	    "$here/../qualify/by-hand" "$work/share/"
 	cat > "$work/share/client" <<- 'END'
 		exec /srv/witness "$(date +%s)00000" 25 > "/srv/seen/$(date +%s%N)-$(uname -n)"
 	END
@@ -62,7 +62,30 @@ test_layer_make()	# DIRECTORY
 	printf '%s\n' "SBD_WATCHDOG_TIMEOUT=$sbd_seconds" SBD_WATCHDOG_DEV=/dev/null \
 	    SBD_PACEMAKER=yes SBD_STARTMODE=always SBD_DELAY_START=no \
 	    SBD_SYNC_RESOURCE_STARTUP=yes SBD_MOVE_TO_ROOT_CGROUP=no \
-	    'SBD_OPTS="-w /dev/null -T -R -Z -Z"' > "$1/etc/default/sbd"
+	    "SBD_OPTS=\"$sbd_options\"" > "$1/etc/default/sbd"
+	[ "$fencing" != disk ] || sbd_disk_configure "$1"
+}
+
+sbd_on_disk="env LD_PRELOAD=/usr/lib/file_disk.so sbd $sbd_options -d /srv/disk"
+
+# The disk is a file, and a flush would wait for the disks of other tests.  With two_node, the agent
+# has the delay that docs/fencing.md asks for.
+sbd_disk_configure()	# LAYER
+{
+	cp "$BUILD/test/cluster/.libs/file_disk.so" "$1/usr/lib/"
+	printf '%s\n' SBD_DEVICE=/srv/disk LD_PRELOAD=/usr/lib/file_disk.so \
+	    SBD_TIMEOUT_ACTION=noflush,reboot >> "$1/etc/default/sbd"
+	sed -i '/^off|reboot)$/r /dev/stdin' "$1/usr/sbin/fence_switch" <<- END
+		grep -q "two_node: 1" /etc/corosync/corosync.conf &&
+			[ \$port \< \$(uname -n) ] && sleep 10
+		exec $sbd_on_disk message \$port off
+	END
+}
+
+sbd_disk_make()
+{
+	truncate -s 4M "$work/share/disk"
+	on 1 "$sbd_on_disk -1 $sbd_seconds -4 $msgwait_seconds create" &> "$work/out" || show
 }
 
 volume_make()		# DIRECTORY

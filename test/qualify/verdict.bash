@@ -103,8 +103,8 @@ may_be_forgotten()	# I
 needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 
 # A node may be back from a crash, a pause or an outage before Pacemaker has ordered the fence, but
-# not with sbd.  A lossy one stays as long as the others need not wait for it.
-may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:switch|sick:*) ]]; } # FAULT
+# not with diskless sbd.  A lossy one stays as long as the others need not wait for it.
+may_stay() { [[ ${choices[$1]%% *}:$fencing == @(@(crash|*_over):!(sbd)|sick:*) ]]; }	# FAULT
 
 has_stayed()
 {
@@ -397,7 +397,7 @@ repairs_check()
 
 # --- commands -------------------------------------------------------------------------------------
 
-command_probes_ports() { [[ $step == @(add|link|port) ]]; }
+command_probes_ports() { [[ $step == @(add|link|port|hand_port) ]]; }
 command_needs_state() { [[ $step == @(add|remove|restart|upgrade|device|witness) ]]; }
 
 # Each command logs in to all nodes over link 0.  None uses the replicas, and the arbiter fails only
