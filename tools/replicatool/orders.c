@@ -279,6 +279,7 @@ restart_run(struct group *group, const char *unused)
 {
 	const struct member survivor = *group_require(group);
 	struct operator_head head = { .type = OPERATOR_RESTART, .position = options.nodeid != 0 };
+	const bool has_state = group_highest(group, REPORT_ORIGIN) != 0;
 
 	(void) unused;
 	right_require(group);
@@ -290,8 +291,10 @@ restart_run(struct group *group, const char *unused)
 	if (options.nodeid != 0 && survivor.says[REPORT_ORIGIN] != 0)
 		printf("The replicas go on with the history of node %" PRIu32 ".\n",
 		    options.nodeid);
-	else
+	else if (has_state)
 		puts("The replicas go on with the newest state among them.");
+	else
+		puts("The replicas go on with the initial state of the program.");
 }
 
 static const struct member *

@@ -43,17 +43,21 @@ majority_refusal(const struct group *group)
 	    running_count(group));
 }
 
-static bool
-node_has_two_histories(const struct group *group, const struct member *named)
+/* --node stands for a history only if that node has no other one. */
+static const char *
+choice_refusal(const struct group *group, const struct member *named)
 {
+	if (named->says[REPORT_ORIGIN] == 0)
+		return NULL;
 	MEMBERS_FOREACH(member, group) {
 		const uint64_t origin = member->says[REPORT_ORIGIN];
 		const bool differs = origin != 0 && origin != named->says[REPORT_ORIGIN];
 
 		if (member->nodeid == named->nodeid && differs)
-			return named->says[REPORT_ORIGIN] != 0;
+			return refusal("The replicas on node %" PRIu32 " have different histories. "
+			    "Stop those with the unwanted one.", named->nodeid);
 	}
-	return false;
+	return NULL;
 }
 
 const char *
@@ -67,9 +71,8 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	    && (!chosen || !survivor->says[REPORT_ORIGIN]))
 		return "The replicas have rival histories. Look at the status, and name a node "
 		    "that has the right one with --node. The others then stop, and keep theirs.";
-	if (chosen && node_has_two_histories(group, survivor))
-		return refusal("The replicas on node %" PRIu32 " have different histories. Stop "
-		    "those with the unwanted one.", survivor->nodeid);
+	if (chosen && choice_refusal(group, survivor) != NULL)
+		return choice_refusal(group, survivor);
 	MEMBERS_FOREACH(member, group)
 		if (chosen && member->says[REPORT_USER] == 0)
 			return refusal("The replica on node %" PRIu32 " is too old for --node, or "
@@ -189,8 +192,10 @@ backup_refusal(const struct group *group, const struct member *donor, bool chose
 	if (donor->says[REPORT_ORIGIN] == 0)
 		return chosen ? "That replica has no state."
 		    : refusal("No replica of \"%s\" has a state.", group->name);
-	if (force || chosen)
+	if (force)
 		return NULL;
+	if (chosen)
+		return choice_refusal(group, donor);
 	if (!member_is_ready(donor))
 		return refusal("No replica is READY, so a backup may lack acknowledged commands. "
 		    "With --force it gets what node %" PRIu32 " has applied.", donor->nodeid);
