@@ -181,6 +181,13 @@ machine_on() { [ -e "$work/n$1/pid" ]; }
 # can keep the machine from ending.
 has_halted() { [ ! -e "/proc/$(cat "$work/n$1/pid" 2> /dev/null || echo none)/ns/mnt" ]; }
 
+# A command of the test may enter the frozen group after it was killed.
+cgroup_remove()		# I
+{
+	echo 1 > "$cgroup/n$1/cgroup.kill"
+	find "$cgroup/n$1" -depth -type d -delete
+}
+
 # The shell waits for the end of the machine, whatever ends it.
 machine_run()		# I
 {
@@ -192,8 +199,7 @@ machine_run()		# I
 		    container_init \"\$@\"" bash "$1" "$top" "$layers" "${confined[@]}"
 	) &> "$top/boot.log" < /dev/null
 	traffic_stop "$1" power
-	echo 1 > "$cgroup/n$1/cgroup.kill"
-	eventually find "$cgroup/n$1" -depth -type d -delete
+	eventually cgroup_remove "$1"
 	echo "$(now) n$1 off $(head -n 1 "$top/why" || echo itself)" >> "$work/events"
 	rm -f "$top/pid" "$top/why"
 }

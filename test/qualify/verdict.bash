@@ -399,9 +399,13 @@ repairs_check()
 
 command_probes_ports() { [[ $step == @(add|link|port|hand_port) ]]; }
 command_needs_state() { [[ $step == @(add|remove|restart|upgrade|device|witness) ]]; }
+command_spares_replicas()
+{
+	[[ $step == @(remove|restart|upgrade) ]] && grep -q "would lose its majority" "$work/out"
+}
 
-# Each command logs in to all nodes over link 0.  None uses the replicas, and the arbiter fails only
-# during commands that do not use it.
+# Each command logs in to all nodes over link 0.  The arbiter fails only during commands that do not
+# use it.
 hits_command()		# FAULT FROM UNTIL
 {
 	local kind dice
@@ -417,6 +421,7 @@ hits_command()		# FAULT FROM UNTIL
 	link | mtu) ((dice % 2 == 0)) || command_probes_ports ;;
 	loss | limit | bridge) command_probes_ports ;;
 	full | stuck) command_needs_state ;;
+	replica_*) command_spares_replicas ;;
 	*) return 1 ;;
 	esac
 }
