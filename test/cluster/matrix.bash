@@ -320,7 +320,21 @@ disturb_managed()
 		until_true 120 slowly instances_are ${#nodes[@]}
 }
 
-# The same with diskless sbd.
+# Only n2 is in maintenance.
+disturb_maintained()
+{
+	disturb_managed && in_machine 1 crm_attribute --node n2 --name maintenance --update true
+}
+
+# The whole cluster is in maintenance, and the instance on n2 has outlived its Pacemaker.
+disturb_unmanaged()
+{
+	disturb_managed && in_machine 1 crm_attribute --name maintenance-mode --update true &&
+		in_machine 2 systemctl stop pacemaker &&
+		until_true 60 slowly status_has 1 current_dc present=true
+}
+
+# The cloned resource runs with diskless sbd.
 disturb_guarded()
 {
 	local fencing=sbd sbd_wait_seconds=33

@@ -23,11 +23,14 @@ Effect = Callable[[Cluster], None]
 DISTURBANCES = ["none", "votes@1", "votes@2", "votes@3", "votes@all", "address@1", "address@2",
                 "address@3", "address@all", "port@all", "closed", "stopped", "absent", "outside",
                 "revoted", "names", "older", "failing"]
-# Two disturbances at once meet only the commands that they endanger.
+# Two disturbances at once, and those of Pacemaker, meet only the commands that they endanger.
 COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["start", "key"],
             "stopped+blocked": ["start"], "stopped+port@all": ["start"],
             "names+stopped": ["start"], "older+stopped": ["stop", "start", "set-votes"],
-            "older+closed": ["set-port"], "older+revoted": ["stop"]}
+            "older+closed": ["set-port"], "older+revoted": ["stop"],
+            "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key"],
+            "unmanaged": ["restart-one", "remove", "key"],
+            "unmanaged+stopped": ["start", "remove"]}
 # Neither init nor dissolve loads a file, and upgrade has the steps of restart.  So these commands
 # meet only the edits on all nodes.
 COARSE = ("init", "dissolve", "upgrade")

@@ -25,6 +25,7 @@ LEFT_BEHIND = Reason("an absent node keeps the cluster", "would keep")
 NO_MEMBER = Reason("a node that it needs is down", "member|cannot run on|not run|Start n2")
 LOST_EDIT = Reason("it cannot know which file is right", "--from")
 TAKEN = Reason("the node is in a cluster", "already")
+SECOND_COPY = Reason("Pacemaker forgets a resource that still runs", "second copy")
 
 # A command may refuse for these reasons, although the model sees no harm.
 FILES_DIFFER = Reason("the manual demands equal files", "differ")
@@ -156,9 +157,14 @@ class Cluster:
         elif not set(new.links).issuperset(LINKS):
             self.excuses.add(MISSED_LINK)
 
+    def maintenance_check(self, node: int) -> None:
+        if "maintained" in self.faults and node == DISTURBED:
+            self.harms.add(SECOND_COPY)
+
     # The three steps.
 
     def leave(self, node: int) -> None:
+        self.maintenance_check(node)
         self.members.pop(node, None)
         self.staying.discard(node)
         self.quorum_check()
@@ -227,6 +233,9 @@ class Cluster:
         self.load(grown)
 
     def remove(self, node: int) -> None:
+        self.maintenance_check(node)
+        if "unmanaged" in self.faults:
+            self.harms.add(SECOND_COPY)
         self.files.pop(node, None)
         self.members.pop(node, None)
         self.staying.discard(node)

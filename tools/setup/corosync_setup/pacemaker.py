@@ -14,7 +14,7 @@ from . import Failure, delays
 from .agent import Agent, Requests, command, command_within, must
 from .fencing import CIB_FILE, TRUE
 from .host import Host, call_all
-from .resources import Resources
+from .resources import Resources, second_copy
 from .run import Run, names, until
 from .settings import Node
 
@@ -83,11 +83,7 @@ def _sbd_failure() -> list[str] | None:
 
 def _unmanaged() -> list[str]:
     """Returns the resources that would go on running here after Pacemaker's stop."""
-    own = must("crm_node", "--name").strip()
-    resources = _tree(must("crm_mon", "--output-as=xml")).iterfind(".//resource[@managed='false']")
-    return [each.get("id", "") for each in resources
-            if not each.get("resource_agent", "").startswith("stonith:")
-            and any(node.get("name") == own for node in each)]
+    return status_parse(status_xml()).unmanaged(must("crm_node", "--name").strip())
 
 
 def _known(number: int) -> str | None:
@@ -213,8 +209,7 @@ def vacate(run: Run, hosts: list[Host]) -> None:
     for host in running(hosts):
         if left := host.call("pacemaker_unmanaged"):
             raise Failure(host.call("pacemaker_blocked")
-                          or f"Pacemaker does not manage {', '.join(left)} on {host.name} now, "
-                          "and would later start a second copy. End the maintenance first.")
+                          or f"{second_copy(left, host.name)} End the maintenance first.")
     stop(run, running(hosts))
 
 

@@ -61,6 +61,11 @@ def _listed(nodes: Collection[str]) -> str:
     return ", ".join(sorted(set(nodes))) or "no node"
 
 
+def second_copy(unmanaged: list[str], node: str) -> str:
+    return (f"Pacemaker does not manage {', '.join(unmanaged)} on {node} now, and would later "
+            "start a second copy.")
+
+
 class Resources:
     """Pacemaker's status at one moment."""
 
@@ -70,9 +75,14 @@ class Resources:
         self.online = {node.get("name", "") for node in nodes if _has(node, "online")
                        and not _has(node, "pending", "unclean", "shutdown")}
         self.standby = {node.get("name", "") for node in nodes if _has(node, "standby")}
-        is_maintained = tree.find("summary/cluster_options[@maintenance-mode='true']") is not None
+        self.in_maintenance = bool(
+            tree.findall("summary/cluster_options[@maintenance-mode='true']"))
         self.maintained = {node.get("name", "") for node in nodes
-                           if is_maintained or _has(node, "maintenance")}
+                           if self.in_maintenance or _has(node, "maintenance")}
+        self._unmanaged = [(each.get("id", ""), node.get("name"))
+                           for each in tree.iterfind(".//resource[@managed='false']")
+                           if not each.get("resource_agent", "").startswith("stonith:")
+                           for node in each]
         self.all: dict[str, Resource] = {}
         for section in tree.iterfind("resources"):
             for family in _instances(section):
@@ -139,6 +149,23 @@ class Resources:
         return [f"The failed resource {name} on {_listed(each.blocked)} may block the stop of "
                 f"Pacemaker on {node}. {CLEANUP}{name}"
                 for name, each in self.all.items() if has_resources and each.blocked - {node}]
+
+    def unmanaged(self, node: str) -> list[str]:
+        """Returns the resources that outlive Pacemaker on that node."""
+        return [name for name, place in self._unmanaged if place == node]
+
+    def second_copies(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
+        """Pacemaker forgets what runs on a node that is removed, or that joins anew."""
+        for node in sorted(self.names.get(str(number), "") for number in numbers):
+            is_managed_elsewhere = node in self.maintained and not self.in_maintenance
+            if kind == "restart" and is_managed_elsewhere:
+                remedy = "End the maintenance of that node first."
+            elif kind == "remove" and node not in self.online:
+                remedy = "First start Pacemaker there, and end the maintenance."
+            else:
+                continue
+            if left := self.unmanaged(node):
+                yield Danger(f"second copy {node}", f"{second_copy(left, node)} {remedy}")
 
     def leave_dangers(self, numbers: Collection[int]) -> Iterator[Danger]:
         leaving = {self.names.get(str(number), "") for number in numbers}

@@ -166,6 +166,29 @@ class Join(Step):
                                     "the command checked it."))
         return found
 
+    def _may_fence_slowest(self, before: Picture) -> bool:
+        """The daemons do not start at the same moment, and Pacemaker acts once it has quorum."""
+        if before.has_quorum or not before.fences:
+            return False
+        return len(self.starting) > 1 and any(
+            before.machines[number].is_unclean for number in self.starting)
+
+    def prepare(self, plan: Plan) -> None:
+        """Pacemakers that only wait for quorum stop, and start again with the others."""
+        if not self._may_fence_slowest(plan.state):
+            return
+        waiting = {number: host for number, host in self._peers(plan).items() if host.pacemaker}
+        if not waiting or not (resources := plan.workload.resources):
+            return
+        if any(each.running or each.blocked for each in resources.all.values()):
+            say("Warning: Pacemaker runs resources without quorum, so it is not stopped. It "
+                "fences a node that joins only after quorum has returned.")
+            return
+        pacemaker.vacate(plan.run, list(waiting.values()))
+        for host in waiting.values():
+            host.pacemaker = False
+        self.managers = sorted({*self.managers, *waiting})
+
     def act(self, plan: Plan) -> None:
         assert self in plan.confirmed
         hosts = list(self.starting.values())
@@ -207,7 +230,7 @@ class Join(Step):
         if self.file.has_device:
             run.do(f"start {qdevice.UNIT}", hosts, ("device_service", "start"))
         workload = plan.workload if self.managers else None
-        pacemaker.start(run, [self.hosts[n] for n in self.managers if not self.hosts[n].pacemaker])
+        pacemaker.start(run, [plan.hosts[n] for n in self.managers if not plan.hosts[n].pacemaker])
         if any(machine.device_votes for machine in plan.before.machines.values()):
             qdevice.votes_await(run, hosts)
         if plan.state.has_quorum:

@@ -85,8 +85,11 @@ class Leave(Step):
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
         after = before.changed(self.hosts.keys() & before.machines.keys(), is_member=False)
         away = set(plan.present.members) - set(after.members)
-        return [*self._quorum_dangers(plan, before, after),
-                *plan.workload.leave_dangers(away, self.kind)]
+        found = [*self._quorum_dangers(plan, before, after),
+                 *plan.workload.leave_dangers(away, self.kind)]
+        if resources := plan.workload.resources:
+            found += resources.second_copies(self.hosts, self.kind)
+        return found
 
     def prepare(self, plan: Plan) -> None:
         try:
