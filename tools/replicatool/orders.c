@@ -179,6 +179,8 @@ incomplete_explain(const struct group *group)
 
 	if (has_enough && group_lacks_node(group))
 		return "The time is over, and not every node has a READY replica.";
+	if (group_ready_count(group) < options.count)
+		return "The time is over, and fewer replicas are READY than --count asks for.";
 	return "The time is over, and not all replicas are READY.";
 }
 
@@ -220,6 +222,8 @@ group_is_ready(const struct group *group, const struct member *unused)
 		count++;
 	}
 	if (options.all && group_lacks_node(group))
+		return false;
+	if (count < options.count)
 		return false;
 	return count > 0 && (!options.all || count >= group_highest(group, REPORT_COUNT));
 }

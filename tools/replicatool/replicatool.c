@@ -25,8 +25,8 @@ static const struct command {
 	{ "status", "[NAME] [--json | --metrics[=FILE]]",
 	    "Show the replicas, their leader and positions, and why they wait.", 0, 1, "jm",
 	    status_run, NULL },
-	{ "wait", "NAME [--all | --any]",
-	    "Wait until the replica of this node is READY, or all replicas, or any.", 1, 1, "ay",
+	{ "wait", "NAME [--all | --any | --count N]",
+	    "Wait until the replica of this node is READY, or all replicas, or any.", 1, 1, "ayc",
 	    wait_run, NULL },
 	{ "backup", "NAME FILE [--force] [--node ID]", "Save the state in a file.", 2, 2, "fn",
 	    backup_run, NULL },
@@ -87,14 +87,14 @@ timeout_parse(const char *text)
 }
 
 static uint32_t
-nodeid_parse(const char *text)
+number_parse(const char *text, const char *demand)
 {
 	char *end;
-	const unsigned long long nodeid = strtoull(text, &end, 10);
+	const unsigned long long number = strtoull(text, &end, 10);
 
-	if (*end == '\0' && nodeid > 0 && nodeid <= UINT32_MAX)
-		return (uint32_t) nodeid;
-	fprintf(stderr, PROGRAM ": --node needs the id of a node, not \"%s\".\n", text);
+	if (*end == '\0' && number > 0 && number <= UINT32_MAX)
+		return (uint32_t) number;
+	fprintf(stderr, PROGRAM ": %s, not \"%s\".\n", demand, text);
 	exit(EXIT_USAGE);
 }
 
@@ -108,7 +108,8 @@ options_parse(int argc, char **argv)
 		{ "force", no_argument, NULL, 'f' }, { "help", no_argument, NULL, 'h' },
 		{ "json", no_argument, NULL, 'j' }, { "metrics", optional_argument, NULL, 'm' },
 		{ "raw", no_argument, NULL, 'r' }, { "timeout", required_argument, NULL, 't' },
-		{ "node", required_argument, NULL, 'n' }, { 0 }
+		{ "node", required_argument, NULL, 'n' }, { "count", required_argument, NULL, 'c' },
+		{ 0 }
 	};
 	int option, given = 0;
 
@@ -119,14 +120,16 @@ options_parse(int argc, char **argv)
 			usage(stderr, EXIT_USAGE);
 		if (option == 'm')
 			options.metrics_path = optarg;
+		if (option == 'c')
+			options.count = number_parse(optarg, "--count needs a number of replicas");
 		if (option == 't')
 			options.timeout_ns = timeout_parse(optarg);
 		else if (option == 'n')
-			options.nodeid = nodeid_parse(optarg);
+			options.nodeid = number_parse(optarg, "--node needs the id of a node");
 		else
 			given = given == 0 || given == option ? option : '?';
 	}
-	options.all = given == 'a';
+	options.all = given == 'a' || given == 'c';
 	options.any = given == 'y';
 	options.force = given == 'f';
 	options.json = given == 'j';

@@ -50,6 +50,7 @@ extern struct options {
 	const char *metrics_path;
 	uint64_t timeout_ns;
 	uint32_t nodeid;		/* 0: none is named */
+	uint32_t count;			/* at least so many replicas must be READY */
 } options;
 void fail(const char *format, ...) __attribute__((noreturn, format(printf, 1, 2)));
 
