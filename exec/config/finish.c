@@ -19,6 +19,7 @@
 #define ANSWER_NS	(300 * MS_NS)	/* for the way from corosync-qnetd to the daemon */
 #define PROXMOX_MS_MAX	40000u	/* its locks last 120 s, its watchdog 60 s, and a round 10 s */
 #define PROXMOX_WAIT_MS	50000u	/* that its watchdog allows, which was fed a round earlier */
+#define PROXMOX_OUT_MS	35000u	/* that leaves time for a merge and one more round */
 
 static bool
 is_given(const struct config *config, const char *key)
@@ -149,6 +150,7 @@ config_timing_in_use(const struct config *config, bool is_patient)
 	struct totem_timing timing = config->timing;
 
 	timing.announced = is_patient;
+	timing.probation_end_ns = config->on_proxmox ? PROXMOX_OUT_MS * MS_NS : 0;
 	timing.long_silence_ns = config_long_silence_ms(config) * MS_NS + timing.heartbeat_ns;
 	if (is_patient)
 		timing.silence_ns = timing.long_silence_ns;

@@ -22,7 +22,8 @@ why_text(enum crypto_verdict why)
 	if (why == CRYPTO_OTHER_CIPHER)
 		return "encrypts its frames with another cipher. Set the same crypto_cipher on all "
 		    "nodes";
-	return "encrypts its frames with another key. Copy the key file of one node to all";
+	return "encrypts its frames with another key. Copy the key file of one node to all, "
+	    "and reload";
 }
 
 /* Frames leave room for encryption as long as either key needs it. */

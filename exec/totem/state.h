@@ -163,6 +163,7 @@ struct holders {
 
 struct probation {
 	bool has_failed;	/* this daemon has stalled our ring, which went on without it */
+	uint64_t failed_ns;	/* when it last did */
 	/* the first and the last of its answers from outside, since that failure or a gap; or 0 */
 	uint64_t stable_ns, answered_ns;
 	uint64_t length_ns;	/* for which it must keep answering; 0: it is not on probation */

@@ -112,6 +112,7 @@ struct totem_timing {
 	uint64_t silence_ns;		/* a member that was silent for so long is suspected */
 	uint64_t long_silence_ns;	/* the same while silences are announced; 0: no longer */
 	uint64_t probe_ns;		/* time between two probes of a suspect */
+	uint64_t probation_end_ns;	/* at the latest so long after the failure; 0: no limit */
 	uint32_t probe_count;		/* after so many unanswered probes a suspect is given up */
 	/* rotations without a change before the token rests; at least 2 */
 	uint32_t idle_rotations;

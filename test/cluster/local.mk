@@ -42,6 +42,7 @@ cluster_tests += test/cluster/trains.test test/cluster/backup.test
 cluster_tests += test/cluster/interfaces.test
 cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/cluster/mtu.test
 cluster_tests += test/cluster/moves.test test/cluster/proxmox.test
+EXTRA_DIST += test/cluster/proxmox.bash
 cluster_tests += test/cluster/rekey.test
 TESTS += test/cluster/deliveries.test
 EXTRA_DIST += test/cluster/deliveries.bash test/cluster/deliveries.test
