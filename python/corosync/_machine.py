@@ -25,6 +25,7 @@ from enum import IntEnum
 from typing import Any, NamedTuple, Union
 
 from . import _native
+from ._owner import Owner
 from .errors import CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM, CS_ERR_TIMEOUT
 from .errors import CS_ERR_ACCESS, CS_ERR_EXIST, CS_ERR_TRY_AGAIN, CS_OK, AccessError, ExistError
 from .errors import BadHandleError, CorosyncError, InvalidParameterError, NameTooLongError
@@ -232,7 +233,7 @@ class Machine:
         self.awaits_skip = False
         self.failure: BaseException | None = None
         self.side_failure: BaseException | None = None      # of snapshot() or digest()
-        self.process = os.getpid()
+        self.owner = Owner(self.what)
         self.program = program
         self.notice_is_owed = False
         """The last call of changed() has reported that this replica leads."""
@@ -523,6 +524,8 @@ class Machine:
         waiter, is_barrier = self._waiters.pop(request, (None, False))
         if waiter is None or waiter.done():
             return
+        if isinstance(waiter, asyncio.Future) and waiter.get_loop().is_closed():
+            waiter = concurrent.futures.Future()        # Its callbacks can no longer run.
         if outcome == _APPLIED:
             self.failure = None
             waiter.set_result(result)

@@ -9,6 +9,7 @@ Ctrl-C works, and another thread can close the connection.
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import os
 import select
@@ -19,11 +20,12 @@ from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
 from . import _native
+from ._owner import Owner
 from ._typing import Self
 from ._worker import Job, Result, Worker, lock_timeout, with_callbacks, without_signals
 from .errors import CS_ERR_LIBRARY, CS_ERR_TIMEOUT, CS_ERR_TRY_AGAIN, CS_OK
 from .errors import BadHandleError, NoDaemonError, NotSupportedError, TimedOutError, TryAgainError
-from .errors import check, error_from
+from .errors import BadOperationError, check, error_from
 
 Event = TypeVar("Event")
 
@@ -70,7 +72,7 @@ class Connection:
         self._timeout = timeout
         self._open_deadline = deadline_from(timeout)
         self._handle = _native.Handle()
-        self._process = os.getpid()
+        self._owner = Owner(what)
         self._lock = threading.RLock()     # A signal handler may close what its thread uses.
         self._worker = Worker()
         self._closed = False
@@ -95,7 +97,8 @@ class Connection:
 
     def _post(self, function: Callable[[], Result]) -> Job[Result]:
         """Have the worker call the function."""
-        if self._closed or os.getpid() != self._process:
+        self._owner.check()
+        if self._closed:
             raise BadHandleError(self._what, 9)
         job = self._worker.post(function)
         if self._closed and job.cancel():       # The worker may have ended meanwhile.
@@ -142,9 +145,11 @@ class Connection:
             return None
         self._closed = True
         self._interrupt()
-        with self._lock:
-            self._release()
-        if os.getpid() != self._process:
+        with contextlib.suppress(BadHandleError):
+            self._owner.lock_check(self._lock)
+            with self._lock:
+                self._release()
+        if self._owner.is_parent():
             return None     # A child process must not end the connection of its parent.
         job = self._worker.post(self._disconnect)
         self._worker.stop()
@@ -223,15 +228,13 @@ class Source(Connection, Generic[Event]):
                                     "without that")
         self._inbox = inbox
         self._ended = False
+        self._is_taking = False
         self._pipe: tuple[int, ...] = ()
         self._has_kept = False
         self._ready = select.epoll()
         super().__init__(library, what, connect, timeout)
         self._pipe = os.pipe()
         self._descriptor = self._descriptor_get()
-        self._poll = select.poll()
-        self._poll.register(self._descriptor, select.POLLIN)
-        self._poll.register(self._pipe[0], select.POLLIN)
         self._ready.register(self._descriptor, select.EPOLLIN)
 
     def _descriptor_get(self) -> int:
@@ -257,18 +260,26 @@ class Source(Connection, Generic[Event]):
         seconds, `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
         deadline, event = deadline_from(timeout), None
+        self._owner.lock_check(self._lock)
         if not self._lock.acquire(timeout=lock_timeout(timeout)):
             raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
         try:
+            if self._is_taking:
+                raise BadOperationError(self._what, 20, "a signal handler cannot receive while the "
+                                        "call that it has interrupted takes an event")
             while True:
-                event = self._take()
+                try:
+                    self._is_taking = True
+                    event = self._take()
+                finally:
+                    self._is_taking = False
                 if event is not None:
                     return event
                 left = time_left(deadline)
                 if left == 0:
                     raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
                 # Python handles a signal that comes just before the call only after it.
-                self._poll.poll(1000 if left is None else min(left, 1) * 1000)
+                self._readable(1 if left is None else min(left, 1))
         finally:
             try:
                 self._lock.release()
@@ -288,6 +299,13 @@ class Source(Connection, Generic[Event]):
             if self._closed:
                 raise StopIteration from None
             raise
+
+    def _readable(self, timeout: float) -> bool:
+        """Wait for an event or for `close()`.  A signal handler cannot share a poll object."""
+        poll = select.poll()
+        poll.register(self._descriptor, select.POLLIN)
+        poll.register(self._pipe[0], select.POLLIN)
+        return bool(poll.poll(timeout * 1000))
 
     def _take(self) -> Event | None:
         """Return the next event, or None if there is none now.  The caller has the lock."""
@@ -328,7 +346,7 @@ class Source(Connection, Generic[Event]):
         """The program gets this event now."""
 
     def _interrupt(self) -> None:
-        if self._pipe and os.getpid() == self._process:
+        if self._pipe and not self._owner.is_parent():
             os.write(self._pipe[1], b"x")
 
     def _release(self) -> None:

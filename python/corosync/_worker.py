@@ -147,6 +147,32 @@ class ProgramSignals:
             _libc.pthread_sigmask(signal.SIG_SETMASK, before, None)
 
 
+class Latch:
+    """An event that is set once.  Unlike with `Event`, no waiter can hold up `set()`."""
+
+    def __init__(self) -> None:
+        self.is_set = False
+        self._sleepers: list[threading.Lock] = []
+
+    def set(self) -> None:
+        """End all waits."""
+        self.is_set = True
+        for sleeper in self._sleepers.copy():
+            sleeper.release()
+
+    def wait(self, timeout: float | None) -> bool:
+        """Wait for `set()`.  False: the time has run out."""
+        if self.is_set:
+            return True
+        sleeper = threading.Lock()
+        sleeper.acquire()
+        self._sleepers.append(sleeper)
+        try:
+            return self.is_set or sleeper.acquire(timeout=lock_timeout(timeout)) or self.is_set
+        finally:
+            self._sleepers.remove(sleeper)
+
+
 class Job(Generic[Result]):
     """A function that another thread calls.  Unlike a `Future`, a signal handler may use it."""
 
@@ -155,9 +181,12 @@ class Job(Generic[Result]):
     def __init__(self, function: Callable[[], Result]) -> None:
         self._function = [function]     # run() and cancel() compete for it with one pop().
         self._failure: BaseException | None = None
-        self._unfinished = threading.Lock()
-        self._unfinished.acquire()
-        self.done = False
+        self._finished = Latch()
+
+    @property
+    def done(self) -> bool:
+        """The function has ended."""
+        return self._finished.is_set
 
     def run(self) -> None:
         """Call the function, unless the job was cancelled."""
@@ -165,8 +194,7 @@ class Job(Generic[Result]):
             self._result = self._function.pop()()
         except BaseException as failure:
             self._failure = failure
-        self.done = True
-        self._unfinished.release()
+        self._finished.set()
 
     def cancel(self) -> bool:
         """Prevent the call.  Return False if it has begun."""
@@ -178,9 +206,7 @@ class Job(Generic[Result]):
 
     def wait(self, timeout: float | None) -> bool:
         """Wait until the function has returned.  Return False if it has not."""
-        if not self.done and self._unfinished.acquire(timeout=lock_timeout(timeout)):
-            self._unfinished.release()
-        return self.done
+        return self._finished.wait(timeout)
 
     def result(self) -> Result:
         """Return the value of a function that has ended, or raise its exception."""

@@ -18,7 +18,8 @@ from typing import Any, Generic, TypeVar, Union
 from . import database, group, quorum
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
 from ._machine import ReplicaStatus, to_bytes
-from ._source import FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
+from ._owner import Owner
+from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._typing import Self
 from ._worker import Result, stop_deferred, thread_start, with_callbacks
 from .errors import BadHandleError
@@ -56,18 +57,30 @@ async def _in_thread(function: Callable[[], Result],
         raise
 
 
+async def _task_wait(task: asyncio.Task[None]) -> None:
+    """Wait for a task as long as its event loop runs, and never cancel it."""
+    if task.get_loop() is asyncio.get_running_loop():
+        await asyncio.shield(task)
+    while not task.done() and task.get_loop().is_running():
+        await asyncio.sleep(LONGEST_PAUSE)
+
+
 class _Turns:
-    """Concurrent calls proceed in their order.  Unlike `asyncio.Lock`, it belongs to no loop."""
+    """Concurrent calls proceed in their order.  Unlike `asyncio.Lock`, it can change its loop."""
 
     def __init__(self) -> None:
         self.waiting: deque[asyncio.Future[None] | None] = deque()  # The first one has its turn.
+        self._owner = Owner("connection")
 
     async def acquire(self, timeout: float | None = None) -> bool:
         """Wait for the earlier calls.  False: the time has run out."""
+        loop = asyncio.get_running_loop()
         if not self.waiting:        # A future is expensive, above all in debug mode.
+            self._owner = Owner("connection", loop)
             self.waiting.append(None)
             return True
-        turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._owner.check(loop)
+        turn: asyncio.Future[None] = loop.create_future()
         self.waiting.append(turn)
         has_turn = False
         try:
@@ -130,7 +143,8 @@ class AsyncSource(Generic[Event]):
         source, self._source = self._source, None
         if source is None:
             return
-        self._stop_waiting(source)
+        if not source._owner.is_parent():       # The child shares the selector of the loop.
+            self._stop_waiting(source)
         await _in_thread(source.close)
 
     async def receive(self) -> Event:
@@ -307,7 +321,7 @@ class Replica(Generic[Result]):
                 else:       # It must be read, and the previous process may still have its lock.
                     machine = await _in_thread(start, lambda unused: unused.leave(0))
                 self._machine = machine
-                self._watch(machine)
+            self._attached()
         return self
 
     async def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:
@@ -316,25 +330,28 @@ class Replica(Generic[Result]):
             if self._machine is None:
                 return ReplicaClosed.KEPT
             machine = self._machine
+        if machine.owner.is_parent():
+            machine.closed = True
+            return machine.outcome
         try:
             if not machine.closed:
                 self._leave_begin(machine, timeout)
         finally:        # An exception of changed() or of a signal handler must not cost the state.
             if self._leaving is not None:
-                await asyncio.shield(self._leaving)
+                await _task_wait(self._leaving)
         return machine.outcome
 
     async def wait_ready(self, timeout: float | None = None) -> ReplicaStatus:
         """Wait until this replica has the state and reaches a majority, and return its status."""
         deadline = deadline_from(timeout)
-        while (status := self._opened().ready_status(time_left(deadline) == 0)) is None:
-            await asyncio.sleep(LONGEST_PAUSE)
+        while (status := self._attached().ready_status(time_left(deadline) == 0)) is None:
+            await self._pause(LONGEST_PAUSE)
         return status
 
     async def wait_closed(self) -> None:
         """Wait for `close()`, or raise `ReplicaStoppedError` when the replica stops for good."""
-        while self._opened().is_open():
-            await asyncio.sleep(WATCH_PAUSE)
+        while self._attached().is_open():
+            await self._pause(WATCH_PAUSE)
         await self.close()
 
     async def submit(self, data: Data, timeout: float | None = None) -> Result:
@@ -388,6 +405,22 @@ class Replica(Generic[Result]):
             raise BadHandleError("replica", 9, "it is not open")
         return self._machine
 
+    def _attached(self) -> Machine:
+        """Return the machine.  The running loop takes it over if it has no open loop."""
+        machine = self._opened()
+        owner = machine.owner
+        if (owner.loop is None or owner.loop.is_closed()) and not owner.is_parent():
+            owner.loop, self._turns = asyncio.get_running_loop(), _Turns()
+            self._watch(machine)
+        return machine
+
+    async def _pause(self, seconds: float) -> None:
+        loop = asyncio.get_running_loop()
+        if self._opened().owner.obstacle(loop, polls=True):
+            await asyncio.sleep(ANSWER_TIME)    # Another thread may be about to run the loop.
+            self._attached().owner.check(loop, polls=True)
+        await asyncio.sleep(seconds)
+
     def _watch(self, machine: Machine) -> None:
         if not machine.closed:
             asyncio.get_running_loop().add_reader(machine.descriptor, self._dispatch, machine)
@@ -418,12 +451,13 @@ class Replica(Generic[Result]):
                 machine.leave(0)
 
     async def _begin(self, command: bytes | None, timeout: float | None) -> asyncio.Future[Any]:
-        machine = self._opened()
-        future: asyncio.Future[Any] = asyncio.get_running_loop().create_future()
+        machine, loop, turns = self._attached(), asyncio.get_running_loop(), self._turns
+        machine.owner.check(loop)
+        future: asyncio.Future[Any] = loop.create_future()
         deadline = deadline_from(timeout)
-        if not self._turns.waiting and machine.offer(command, time_left(deadline), future):
+        if not turns.waiting and machine.offer(command, time_left(deadline), future):
             return future
-        if await self._turns.acquire(time_left(deadline)):
+        if await turns.acquire(time_left(deadline)):
             try:
                 pause = FIRST_PAUSE
                 while time_left(deadline) != 0:
@@ -432,7 +466,7 @@ class Replica(Generic[Result]):
                     await asyncio.sleep(time_left(deadline, pause) or 0)
                     pause = min(2 * pause, LONGEST_PAUSE)
             finally:
-                self._turns.release()
+                turns.release()
         raise machine.error(applied_nowhere=True, reason="too many are open")
 
     def _dispatch(self, machine: Machine) -> None:

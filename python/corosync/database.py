@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
+import os
 import struct
 from collections.abc import ItemsView, Iterator, MutableMapping, ValuesView
 from enum import Enum, IntEnum
@@ -16,6 +17,7 @@ from typing import Any, NamedTuple, Union
 
 from . import _native
 from ._source import CONNECT_TIMEOUT, Connection, Inbox, Source
+from .errors import CS_ERR_ACCESS, AccessError
 from .errors import CS_ERR_INVALID_PARAM, CS_ERR_NO_SECTIONS, CS_ERR_NOT_EXIST, CS_OK
 from .errors import BadHandleError, InvalidParameterError, NameTooLongError, NotExistError
 from .errors import error_from
@@ -242,6 +244,10 @@ class Database(Connection, MutableMapping[str, Value]):
         """A key that does not exist gives KeyError, as in every dictionary."""
         if code == CS_ERR_NOT_EXIST:
             raise KeyMissingError(f"key {key!r}", code)
+        if code == CS_ERR_ACCESS:
+            others = "" if os.geteuid() == 0 else (", or this user may not change it; see uidgid "
+                                                   "in corosync.conf(5)")
+            raise AccessError(f"key {key!r}", code, f"it is read-only (cmap_keys(7)){others}")
         if code != CS_OK:
             raise error_from(code, f"key {key!r}")
 

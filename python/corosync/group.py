@@ -233,6 +233,7 @@ class BaseGroup(Source[Event]):
             raise BadHandleError(self._what, 9)
         if (unsent := self._unsent) is not None:
             if not unsent.done:
+                self._owner.check()
                 return False
             self._unsent = None
             self._check(unsent.result())
@@ -281,7 +282,7 @@ class BaseGroup(Source[Event]):
             if self._kept_bytes > KEPT_BYTES_MAX:
                 raise TryAgainError(self._what, CS_ERR_TRY_AGAIN,
                                     "read the events that wait before you send more")
-            return bool(self._poll.poll(pause * 1000)) and self._keep_event()
+            return self._readable(pause) and self._keep_event()
         finally:
             self._lock.release()
 
@@ -365,8 +366,7 @@ class QuorumGroup(BaseGroup[Union[GroupEvent, QuorumState]]):
         return self._reader.descriptor
 
     def _fetch(self) -> None:
-        if os.getpid() != self._process:
-            raise BadHandleError(self._what, 9)
+        self._owner.check()
         if self._reader is not None:
             self._reader.take(self._inbox.events)
 
@@ -382,7 +382,7 @@ class QuorumGroup(BaseGroup[Union[GroupEvent, QuorumState]]):
 def _before_exit() -> None:
     """Close groups whose daemon is frozen.  Later no thread runs, so nothing has a time limit."""
     for group in list(_open):
-        if (not group._closed and group._process == os.getpid()
+        if (not group._closed and not group._owner.is_parent()
                 and not group._answers(group._close_timeout())):
             group._close_begin()
 

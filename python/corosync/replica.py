@@ -5,30 +5,25 @@
 from __future__ import annotations
 
 import contextlib
+import operator
 import os
 import select
 import threading
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future, TimeoutError as FutureTimeoutError
+from concurrent.futures import Future
 from typing import Any, Generic
 
+from ._future import CommandFuture
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
 from ._machine import ReplicaStatus, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
 from ._typing import Self
-from ._worker import ProgramSignals, Result, lock_timeout, thread_start
-from .errors import BadOperationError
+from ._worker import Latch, ProgramSignals, Result, lock_timeout, thread_start
 
 CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout
 
-
-def _completes(future: Future[Any], timeout: float | None) -> bool:
-    try:
-        future.exception(timeout)
-    except FutureTimeoutError:
-        return False
-    return True
+_RELEASE = operator.methodcaller("release")
 
 
 class Replica(Generic[Result]):
@@ -65,13 +60,11 @@ class Replica(Generic[Result]):
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
                                               fork, restart, directory, version, digest,
                                               wait_if_lost))
-        self._reader: int | None = None     # the thread that is inside reading()
-        self._nested = 0                    # its blocks beyond the first one
-        self._dispatcher: int | None = 0    # the thread of the callbacks, until it ends
+        self._owner = self._machine.owner
+        self._nested = 0        # the blocks of reading() beyond the first one
         self._close_time = CLOSE_TIME
         self._first_close = threading.Lock()
-        self._leaver: int | None = None     # the thread of the callbacks during close()
-        self._left = threading.Event()
+        self._left = Latch()
         self._signals = ProgramSignals()
         try:
             self._stop = os.pipe()
@@ -85,7 +78,7 @@ class Replica(Generic[Result]):
 
         After `timeout` seconds it raises a `TimeoutError` that says what the replica waits for.
         """
-        self._waiting_check()
+        self._owner.check()
         deadline = deadline_from(timeout)
         while (status := self._machine.ready_status(time_left(deadline) == 0)) is None:
             time.sleep(LONGEST_PAUSE)
@@ -96,8 +89,8 @@ class Replica(Generic[Result]):
 
         A server calls this in its main thread, so that it ends and its supervisor replaces it.
         """
-        self._waiting_check()
         while self._machine.is_open():
+            self._owner.check()
             time.sleep(WATCH_PAUSE)
         self.close(self._close_time)
 
@@ -132,29 +125,35 @@ class Replica(Generic[Result]):
         deadline = deadline_from(timeout)
         if barrier:
             self.barrier(timeout)
-        reader = threading.get_ident()
-        is_calling_back = reader in (self._dispatcher, self._leaver)
-        if is_calling_back and self._reader is None and machine.lock.locked():
+        owner, reader = self._owner, threading.get_ident()
+        if owner.is_calling_back() and owner.claim() is None and machine.lock.locked():
             machine.state_check()       # The callback has the lock.
             yield
             return
-        held: list[bool] = []
+        claim: list[Any] = [reader]
+        key, release = id(claim), map(_RELEASE, [machine.lock])
         try:
-            if self._reader == reader:
-                held, self._nested = [True], self._nested + 1
-            else:       # A signal handler can raise after each call, but not inside this one.
-                held.extend(map(machine.lock.acquire, [True], [lock_timeout(time_left(deadline))]))
-            if held != [True]:
+            if (outer := owner.claim(reader)) is not None:
+                key, claim, self._nested = id(outer), outer, self._nested + 1
+            else:
+                owner.lock_check(machine.lock)
+                owner.claims[key] = claim
+                # A signal handler can run after each call, but not between these two.
+                claim.extend(map(machine.lock.acquire, [True], [lock_timeout(time_left(deadline))]))
+            if claim != [reader, True]:
                 raise machine.error(applied_nowhere=True, reason="the state is in use")
-            self._reader = reader
             machine.state_check()
             yield
         finally:        # A generator may end the block in another thread.
-            if held == [True] and self._nested > 0:
+            if claim != [reader, True]:
+                owner.claims.pop(key, None)
+            elif self._nested > 0:
                 self._nested -= 1
-            elif held == [True]:
-                self._reader = None
-                machine.lock.release()
+            else:
+                try:
+                    claim.extend(release)
+                finally:
+                    del owner.claims[key]
                 if machine.closed:
                     self.close(self._close_time)
 
@@ -195,11 +194,11 @@ class Replica(Generic[Result]):
         machine = self._machine
         machine.closed, self._close_time = True, timeout
         # A callback may be waiting for the end of reading(), which then closes.
-        if self._reader == threading.get_ident() or os.getpid() != machine.process:
+        if self._owner.claim(threading.get_ident()) or self._owner.is_parent():
             return machine.outcome
-        if self._first_close.acquire(blocking=False):
+        if not self._first_close.locked():
             self._leave_begin()
-        if not self._would_deadlock():
+        if not self._owner.obstacle():
             self._left.wait(lock_timeout(max(timeout, 0) + CALLBACK_TIME))
         return machine.outcome
 
@@ -213,14 +212,6 @@ class Replica(Generic[Result]):
         for descriptor in self._stop:
             os.close(descriptor)
 
-    def _would_deadlock(self) -> bool:
-        return threading.get_ident() in (self._reader, self._dispatcher, self._leaver)
-
-    def _waiting_check(self) -> None:
-        if self._would_deadlock():
-            raise BadOperationError(self._machine.what, 20, "a callback or a block of reading() "
-                                    "cannot wait for a command or a state; use begin()")
-
     def _step_down_wait(self) -> None:
         """The wait is limited, because the caller of close() may hold a lock that changed() needs.
 
@@ -229,10 +220,10 @@ class Replica(Generic[Result]):
         machine = self._machine
 
         def step_down() -> None:
-            self._leaver = threading.get_ident()
+            self._owner.leaver = threading.get_ident()
             self._signals.call(machine.step_down)
 
-        if threading.get_ident() == self._dispatcher:
+        if threading.get_ident() == self._owner.dispatcher:
             if not machine.notice_is_owed:
                 return
             with contextlib.suppress(RuntimeError):     # None starts while the interpreter ends.
@@ -243,40 +234,42 @@ class Replica(Generic[Result]):
     def _leave_begin(self) -> None:
         """Leave in another thread, because a callback may hang, or a signal may cut it short."""
         def leave() -> None:
+            if not self._first_close.acquire(blocking=False):
+                return
             try:
                 self._step_down_wait()
-                self._leaver = threading.get_ident()
+                self._owner.leaver = threading.get_ident()
                 self._machine.leave(self._close_time)
                 self._machine.requests_abandon()
             finally:
-                self._leaver = None
+                self._owner.leaver = None
                 self._left.set()
 
         os.write(self._stop[1], b"x")
-        if threading.get_ident() != self._dispatcher:
+        if threading.get_ident() != self._owner.dispatcher:
             with contextlib.suppress(RuntimeError):     # None starts while the interpreter ends.
                 thread_start(lambda: self._signals.call(leave))
                 return
         leave()
 
-    def _begin(self, command: bytes | None, deadline: float | None) -> Future[Any]:
-        future: Future[Any] = Future()
-        future.set_running_or_notify_cancel()       # A command cannot be taken back.
+    def _begin(self, command: bytes | None, deadline: float | None) -> CommandFuture[Any]:
+        future: CommandFuture[Any] = CommandFuture(self._owner)
         pause = FIRST_PAUSE
         while not self._machine.offer(command, time_left(deadline), future):
-            if time_left(deadline) == 0 or self._would_deadlock():
+            if time_left(deadline) == 0 or self._owner.obstacle():
                 raise self._machine.error(applied_nowhere=True, reason="too many are open")
             time.sleep(time_left(deadline, pause) or 0)
             pause = min(2 * pause, LONGEST_PAUSE)
         return future
 
     def _request(self, command: bytes | None, timeout: float | None) -> Any:
-        self._waiting_check()
+        self._owner.check()
         deadline = deadline_from(timeout)
         future = self._begin(command, deadline)
         # The library reports the timeout, unless a callback keeps its thread busy.
         limit = None if deadline is None else max(deadline, time.monotonic()) + ANSWER_TIME
-        while not _completes(future, time_left(limit, CALLBACK_TIME)):
+        while not future._finished.wait(time_left(limit, CALLBACK_TIME)):
+            self._owner.check()     # A signal handler may have forked.
             if time_left(limit) == 0:
                 raise self._machine.error(applied_nowhere=command is None)
             if self._machine.notice_hangs():
@@ -285,7 +278,7 @@ class Replica(Generic[Result]):
         return future.result()
 
     def _run(self) -> None:
-        self._dispatcher = threading.get_ident()
+        self._owner.dispatcher = threading.get_ident()
         poll = select.poll()
         poll.register(self._machine.descriptor, select.POLLIN)
         poll.register(self._stop[0], select.POLLIN)
@@ -297,4 +290,4 @@ class Replica(Generic[Result]):
                     poll.poll()
         finally:
             self._signals.call(self._machine.step_down)
-            self._dispatcher = None
+            self._owner.dispatcher = None

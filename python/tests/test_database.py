@@ -20,6 +20,10 @@ class DatabaseTest(unittest.TestCase):
         self.database = Database()
         self.addCleanup(self.database.close)
 
+    def test_a_read_only_key(self) -> None:
+        with Database() as database, self.assertRaisesRegex(PermissionError, "it is read-only"):
+            database["runtime.config.totem.token"] = 1
+
     def test_dictionary(self) -> None:
         database = self.database
         self.assertEqual(database["nodelist.node.0.name"], "one")

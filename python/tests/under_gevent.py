@@ -9,7 +9,7 @@ import signal
 import tempfile
 import time
 import unittest
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from typing import Any
 
 import corosync
@@ -54,6 +54,7 @@ class GeventTest(unittest.TestCase):
             with corosync.Replica("gevent", **OPTIONS, directory=directory) as replica:
                 sizes = pool.map(lambda size: replica.submit(bytes(size), PATIENCE), range(50))
                 self.assertEqual(list(sizes), list(range(50)))
+                self.assertFalse(wait([replica.begin(b"a")], PATIENCE).not_done)
                 with replica.reading(PATIENCE):
                     self.assertIn("replica:gevent", corosync.groups())
             self.assertEqual(replica.close(), corosync.ReplicaClosed.KEPT)

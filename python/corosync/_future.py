@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""A future that is completed without any lock that the program can hold.
+
+A signal handler can interrupt a method of `Future` while that has its lock.  If the handler waits
+for the replica, whose thread needs the lock, both hang.  If it raises, the lock can stay held.
+"""
+
+from __future__ import annotations
+
+import logging
+import queue
+import threading
+from collections.abc import Callable
+from concurrent.futures import Future, InvalidStateError, TimeoutError as FutureTimeoutError
+from typing import Any
+
+from ._owner import Owner, WouldTimeOutError
+from ._source import ANSWER_TIME, deadline_from, time_left
+from ._worker import Latch, Result
+from .errors import BadOperationError
+
+
+class CommandFuture(Future[Result]):
+    """The outcome of a command.  It cannot be cancelled, as a command cannot be taken back."""
+
+    def __init__(self, owner: Owner) -> None:
+        # The constructor of Future would only make what this class replaces.
+        self._owner = owner
+        self._finished = Latch()
+        self._result: Any = None
+        self._exception: BaseException | None = None
+        # Whoever pops an entry of these two serves it, so that happens once.
+        self._callbacks: dict[object, Callable[[Future[Result]], object] | None] = {}
+        self._mailboxes: dict[object, _Mailbox] = {}
+        self._views: dict[int, list[bool]] = {}     # for each thread: done() at each acquire()
+
+    def done(self) -> bool:
+        return self._finished.is_set
+
+    def running(self) -> bool:
+        return not self.done()
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        deadline = deadline_from(timeout)
+        refusal = BadOperationError if timeout is None else WouldTimeOutError
+        # The wait comes first, because the command may have been applied just before reading().
+        while not self._finished.wait(time_left(deadline, ANSWER_TIME)):
+            if time_left(deadline) == 0:
+                raise FutureTimeoutError
+            if (error := self._owner.obstacle(refusal=refusal)) is not None:
+                raise error
+        return self._exception
+
+    def result(self, timeout: float | None = None) -> Result:
+        if (failure := self.exception(timeout)) is not None:
+            try:
+                raise failure
+            finally:
+                del self, failure       # The traceback would make a reference cycle.
+        result: Result = self._result
+        return result
+
+    def add_done_callback(self, fn: Callable[[Future[Result]], object]) -> None:
+        key = object()
+        was_done = self.done()
+        if not was_done:
+            self._callbacks[key] = fn
+        if self.done():
+            self._call(fn if was_done else self._callbacks.pop(key, None))
+
+    def set_result(self, result: Result) -> None:
+        self._finish(result, None)
+
+    def set_exception(self, exception: BaseException | None) -> None:
+        self._finish(None, exception)
+
+    def _finish(self, result: object, exception: BaseException | None) -> None:
+        if self.done():
+            raise InvalidStateError(repr(self))
+        self._result, self._exception = result, exception
+        self._finished.set()
+        for key in self._mailboxes.copy():
+            self._post(key)
+        for key in self._callbacks.copy():
+            self._call(self._callbacks.pop(key, None))
+
+    def _post(self, waiter: object) -> None:
+        if (mailbox := self._mailboxes.pop(waiter, None)) is not None:
+            mailbox.finished.put(self)
+
+    def _call(self, callback: Callable[[Future[Result]], object] | None) -> None:
+        try:
+            if callback is not None:
+                callback(self)
+        except Exception:
+            logging.getLogger("concurrent.futures").exception(
+                "exception calling callback for %r", self)
+
+    def __getattr__(self, name: str) -> Any:
+        """Provide the attributes that `wait()` and `as_completed()` of `concurrent.futures` use."""
+        if name in ("_condition", "_waiters"):
+            return _Adapter(self)
+        if name == "_state":
+            return "FINISHED" if _Adapter(self).seems_done() else "RUNNING"
+        raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
+
+
+class _Adapter:
+    """Acts as the lock of a future, and as its list of waiters.
+
+    `acquire()` excludes nobody.  It freezes the state that this thread sees until `release()`.
+    """
+
+    def __init__(self, future: CommandFuture[Any]) -> None:
+        self._future = future
+        self._views = future._views.setdefault(threading.get_ident(), [])
+
+    def acquire(self) -> None:
+        self._views.append(self._future.done())
+
+    def release(self, *_cause: object) -> None:
+        self._views.pop()
+
+    __enter__, __exit__ = acquire, release
+
+    def seems_done(self) -> bool:
+        return self._views[-1] if self._views else self._future.done()
+
+    def append(self, waiter: Any) -> None:
+        if self.seems_done():
+            return
+        if not isinstance(waiter.event, _Mailbox):
+            waiter.event = _Mailbox()
+        waiter.event.pending[self._future] = waiter
+        self._future._mailboxes[waiter] = waiter.event
+        if self._future.done():
+            self._future._post(waiter)
+
+    def remove(self, waiter: Any) -> None:
+        self._future._mailboxes.pop(waiter, None)
+
+
+class _Mailbox:
+    """Replaces the event of a waiter.  The waiter has locks too, so its own thread informs it."""
+
+    def __init__(self) -> None:
+        self.pending: dict[CommandFuture[Any], Any] = {}
+        self.finished: queue.SimpleQueue[CommandFuture[Any] | None] = queue.SimpleQueue()
+        self._is_set = False
+
+    def set(self) -> None:
+        self._is_set = True
+        self.finished.put(None)
+
+    def clear(self) -> None:
+        self._is_set = False
+
+    def wait(self, timeout: float | None = None) -> bool:
+        deadline = deadline_from(timeout)
+        while not self._is_set or not self.finished.empty():
+            try:
+                future = self.finished.get(timeout=time_left(deadline, ANSWER_TIME))
+            except queue.Empty:
+                if time_left(deadline) == 0:
+                    break
+                if timeout is None:     # Otherwise the program expects unfinished futures.
+                    self._owners_check()
+                continue
+            if future is not None:
+                waiter = self.pending.pop(future)
+                (waiter.add_result if future._exception is None else waiter.add_exception)(future)
+        return self._is_set
+
+    def _owners_check(self) -> None:
+        owners = {future._owner for future in self.pending}
+        if owners and all(owner.obstacle() for owner in owners):
+            owners.pop().check()
