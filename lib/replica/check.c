@@ -3,6 +3,9 @@
  *
  * Finds a replica whose state differs.  A note in the order of the group names a place in the log.
  * Each replica sends a hash of its digest at that place, and judges only itself.
+ *
+ * A copy repeats the faults of its donor.  So its digest counts only after a check has confirmed
+ * it.  Until then it travels in a note that older replicas ignore.
  */
 #include "lib/replica/parts.h"
 
@@ -30,28 +33,52 @@ check_fail(struct core *core, const char *what)
 	core->status.cause = REPLICA_CAUSE_DIFFERS;
 }
 
+static bool
+hash_has_majority(const struct voters *voters, uint64_t hash, bool with_copies)
+{
+	uint32_t weight = 0;
+
+	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
+		if (v->hash == hash && (with_copies || !v->is_unconfirmed))
+			weight += voter_weight(voters, v);
+	return hash != 0 && 2 * weight > voters_total(voters);
+}
+
+static uint32_t
+hash_count(const struct voters *voters, uint64_t hash)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		count += voters->voter[i].hash == hash;
+	return count;
+}
+
+static bool
+hash_is_opposed(const struct voters *voters, uint64_t hash)
+{
+	return hash_count(voters, hash) + hash_count(voters, 0) < voters->count;
+}
+
+/* An absent voter, or a member without a vote, may have the other side of a dispute. */
 static void
 check_judge(struct core *core)
 {
 	const struct voters *voters = &core->view.electorate.set[NEW];
-	uint32_t other_count = 0, count = 0;
+	const uint64_t own = core->check.hash;
+	const bool all_agree = hash_count(voters, own) >= most(voters->count, core->member_count);
 
-	for (uint32_t i = 0; i < voters->count; i++) {
-		const uint64_t hash = voters->voter[i].hash;
-		uint32_t equal_count = 0;
-
-		for (uint32_t k = 0; k < voters->count && hash != 0; k++)
-			if (voters->voter[k].hash == hash)
-				equal_count += voter_weight(voters, &voters->voter[k]);
-		if (hash == core->check.hash)
-			count = equal_count;
-		else
-			other_count = (uint32_t) most(other_count, equal_count);
+	if (all_agree || hash_has_majority(voters, own, false)) {
+		core->disk.serial += core->is_unconfirmed;
+		core->is_unconfirmed = core->check.disputed = false;
+		return;
 	}
-	if (2 * other_count > voters_total(voters))
-		check_fail(core, "the majority has another digest");
-	else if (2 * count > voters_total(voters) || other_count > 0)
-		core->check.disputed = 2 * count <= voters_total(voters);
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (hash_has_majority(voters, voters->voter[i].hash, false)) {
+			check_fail(core, "the majority has another digest");
+			return;
+		}
+	core->check.disputed |= hash_is_opposed(voters, own);
 }
 
 /* A program that lags finishes its check, and misses the next ones. */
@@ -60,24 +87,30 @@ check_deliver(struct core *core, uint64_t sender, const struct wire_note *note, 
 {
 	struct voters *voters = &core->view.electorate.set[NEW];
 	struct check *check = &core->check;
+	const bool is_digest = note->kind == NOTE_DIGEST || note->kind == NOTE_COPY_DIGEST;
 
 	if (note->kind == NOTE_CHECK && note->check == check->count + 1) {
 		check->count++;
 		check->next_ns = now_ns + CHECK_PAUSE_NS;
 		if (!core->settings.digests || !core->view.synced || check->state != CHECK_NONE)
 			return;
+		/* Only the end of a check shows that the other side has left. */
+		if (hash_has_majority(voters, check->hash, true))
+			check->disputed &= hash_is_opposed(voters, check->hash);
 		check->state = CHECK_WANTED;
 		check->number = check->count;
 		check->index = core->log.end;
 		check->hash = 0;
 		for (uint32_t i = 0; i < voters->count; i++)
 			voters->voter[i].hash = 0;
-	} else if (note->kind == NOTE_DIGEST && note->check == check->number) {
+	} else if (is_digest && note->check == check->number) {
 		struct voter *voter = voters_find(voters, sender);
 
 		check->next_ns = now_ns + CHECK_PAUSE_NS;
-		if (voter != NULL)
+		if (voter != NULL) {
 			voter->hash = note->value;
+			voter->is_unconfirmed = note->kind == NOTE_COPY_DIGEST;
+		}
 		if (check->hash != 0)
 			check_judge(core);
 	}
@@ -93,7 +126,8 @@ uint8_t *
 check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
 	struct check *check = &core->check;
-	struct wire_note note = { NOTE_DIGEST, check->number, check->hash };
+	struct wire_note note = { core->is_unconfirmed ? NOTE_COPY_DIGEST : NOTE_DIGEST,
+	    check->number, check->hash };
 
 	if (check->state != CHECK_MADE) {
 		if (!core->settings.digests || check->state != CHECK_NONE || now_ns < check->next_ns

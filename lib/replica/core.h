@@ -27,6 +27,7 @@ struct voter {
 	uint64_t health, claim;		/* the rank of its claim to the turn; 0: none */
 	uint32_t weight;		/* see voter_weight() */
 	bool answered;			/* in the round of this view */
+	bool is_unconfirmed;		/* `hash` is that of a copy, and decides nothing */
 };
 enum seen { SEEN_ACK, SEEN_ECHO, SEEN_TIME, SEEN_TOLD, SEEN_APPLIED };
 
@@ -363,6 +364,7 @@ struct core {
 		RESTORE_DUE,		/* `restore` has one */
 		RESTORE_RUNS
 	} restoring;
+	bool is_unconfirmed;		/* the state is a copy that no check has confirmed */
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
 	struct snapshot backup;		/* waits for the round that begins a history with it */
 	uint64_t backup_ns;		/* when it expires; 0: not set yet; NEVER: it has */

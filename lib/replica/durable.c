@@ -56,6 +56,7 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->witness |= hello_has(&hello, HELLO_WITNESS);
 	core->knows_stored |= hello_has(&hello, HELLO_KNOWS_STORED);
 	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
+	core->is_unconfirmed = hello_has(&hello, HELLO_UNCONFIRMED);
 	core->lineage = hello.lineage;
 	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);
 	/* Only a failure tells for certain where the last program stood. */

@@ -51,6 +51,14 @@ fetch_common(const struct core *core)
 	return core->origin == core->view.origin ? core->commit : 0;
 }
 
+/* All replicas begin with this state, so it belongs to no side of a dispute. */
+static bool
+snapshot_is_first(const struct view *view, const struct snapshot *snapshot)
+{
+	return view->electorate.founding && (snapshot->index == 0
+	    || (view->lineage.restored != 0 && snapshot->index <= view->start));
+}
+
 void
 snapshot_install(struct core *core, struct snapshot *snapshot)
 {
@@ -70,6 +78,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 	core->disk.state_serial = ++core->disk.serial;
 	core->commit = core->applied = core->restored = core->disk.taken = snapshot->index;
 	core->failed = 0;
+	core->is_unconfirmed = !snapshot_is_first(&core->view, snapshot);
 	log_reset(&core->log, core->commit);
 	offer_forget(core);
 	/* The snapshot does not tell which of the own commands it includes. */

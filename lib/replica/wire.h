@@ -67,6 +67,7 @@ enum {
 	HELLO_STAND_IN = 1 << 20,	/* its directory may be covered by a late volume */
 	HELLO_NODES = 1 << 21,		/* it knows weighted voters */
 	HELLO_KNOWS_STORED = 1 << 22,	/* it is empty, and has heard of a state on disk */
+	HELLO_UNCONFIRMED = 1 << 23,	/* see check.c; it is read only from a directory */
 };
 
 enum {
@@ -78,7 +79,7 @@ enum {
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */
-enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS };
+enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS, NOTE_COPY_DIGEST };
 
 #define WIRE_SKIPS	16
 #define WIRE_RUNS	64u

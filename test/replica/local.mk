@@ -38,3 +38,7 @@ check_PROGRAMS += test/replica/test_lead
 test_replica_test_lead_SOURCES = test/replica/test_lead.c test/replica/stage.c
 test_replica_test_lead_LDADD = libreplicaparts.la
 TESTS += test/replica/test_lead
+check_PROGRAMS += test/replica/test_disputes
+test_replica_test_disputes_SOURCES = test/replica/test_disputes.c test/replica/stage.c
+test_replica_test_disputes_LDADD = libreplicaparts.la
+TESTS += test/replica/test_disputes

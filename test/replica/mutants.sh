@@ -252,6 +252,16 @@ REPLICA_KIND=3
 mutant 1 "only bytes cause a compaction" "replay" backlog \
     'return core->applied > snapshot_index' 'return false'
 unset REPLICA_SLOW
+export REPLICA_DISPUTE=yes
+mutant 3 "a copy decides a dispute" "one order" fetch \
+    '!snapshot_is_first(&core->view, snapshot)' 'false'
+mutant 3 "a directory forgets that its state is unconfirmed" "one order" durable \
+    'hello_has(&hello, HELLO_UNCONFIRMED)' 'false'
+mutant 16 "a copy is confirmed without the absent voters" "one order" check \
+    'most(voters->count, core->member_count)' 'core->member_count'
+mutant 3 "a copy is never confirmed" "dispute" check \
+    'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
+unset REPLICA_DISPUTE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
 mutant 7 "a replica acknowledges before the sync" "$lost" durable \

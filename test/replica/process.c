@@ -475,7 +475,9 @@ process_observe(struct process *p)
 	/* Only a first start that was interrupted, or a restart, leaves another history. */
 	trace(p, core->status.reason);
 	CHECKED("a replica that stops has applied no command");
-	if (core->status.cause == REPLICA_CAUSE_DIFFERS)
+	if (core->status.cause == REPLICA_CAUSE_DIFFERS && p == run.flawed)
+		run.flawed = NULL;
+	else if (core->status.cause == REPLICA_CAUSE_DIFFERS)
 		run.failure = "one order: the digests differ";
 	else if (p->object.place > 0 && !(run.restarted && EXCUSED("a restart displaces a state")))
 		run.failure = "one order: another history has displaced applied commands";

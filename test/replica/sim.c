@@ -23,7 +23,8 @@
  * of these have several replicas on a node.  In some of them programs start with the library of
  * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Three of 13 seeds
  * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 2).  REPLICA_FEW_VOTERS ends a
- * seed with the hang that test/KNOWN-FAILURES.md lists.
+ * seed with the hang that test/KNOWN-FAILURES.md lists.  One of 13 seeds ends with a dispute of
+ * digests, or all with REPLICA_DISPUTE.
  *
  * Every 101st seed has 8 to 32 replicas.  REPLICA_LARGE (yes or no) chooses for all seeds.  Events
  * reach some up to 128 ms late.  All must get a vote, and then send no more than the leases need.
@@ -268,6 +269,22 @@ run_finish(bool floods, enum trial trial)
 	return history_check(facts, run.fact_count);
 }
 
+/* A minority may still be off after the last power failure. */
+static const char *
+dispute_run(void)
+{
+	if (run.count < 3 || run.process_count != run.count || run.is_large || run.kind == WITH_OLD)
+		return NULL;
+	EACH(p)
+		p->back_ns = 0;
+	run.load = 16;
+	if (!replicas_recover(REPAIR_STEPS) && run.failure == NULL)
+		return hang_name();
+	if (replicas_rest())
+		dispute_trial();
+	return run.failure;
+}
+
 /* Those in memory may be more than their count, so that a late answer costs the vote. */
 static void
 large_draw(void)
@@ -392,6 +409,8 @@ seed_run(uint64_t seed, bool tracing)
 	}
 	faults_end();
 	failure = run_finish(is_slow, trial);
+	if (failure == NULL && (seed % 13 == 3 || getenv("REPLICA_DISPUTE") != NULL))
+		failure = dispute_run();
 	EACH(p) {
 		if (p->alive)
 			process_end(p);

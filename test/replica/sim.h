@@ -100,6 +100,7 @@ struct run {
 	bool has_skipped;		/* the operator has ordered a skip in this seed */
 	bool skips_late;		/* so that replicas come and go meanwhile */
 	size_t fact_count, arena_used, keep_bytes;
+	struct process *flawed;		/* it must stop because of its digest */
 	const char *failure;
 };
 
@@ -152,4 +153,5 @@ void overload_run(void);
 void deployment_trial(void);
 void thin_link_trial(void);
 void idle_hang_trial(void);
+void dispute_trial(void);
 #endif

@@ -26,10 +26,12 @@ static const struct rare_case {
 	{ "deployment", 2 }, { "thin-link", 2 }, { "idle-hang", 2 },
 };
 
-/* process.c makes these only in a run without an operator. */
+/* process.c and trials.c make these only in a run without an operator. */
 static const char *const checks_of_sim[] = {
 	"a replica that stops has applied no command",
 	"no voter is empty at an acknowledgement",
+	"copies decide no dispute of digests",
+	"confirmed copies stop a replica that differs",
 	NULL
 };
 

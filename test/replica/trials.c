@@ -68,6 +68,16 @@ work_expect(const char *failure)
 	expect(replicas_recover(REPAIR_STEPS), failure);
 }
 
+static void
+replica_empty(struct process *p)
+{
+	trace(p, "The replica loses its state.");
+	process_end(p);
+	simdisk_free(&p->disk);
+	simdisk_init(&p->disk, below(NEVER));
+	p->birth = ++run.serial;
+}
+
 /* --- a second replica on a node ------------------------------------------------------------ */
 
 static void
@@ -172,10 +182,7 @@ thin_link_trial(void)
 	run.piece_bytes = 256u << 10;
 	EACH(p)
 		p->core.settings.piece_bytes = p->store.piece_bytes = run.piece_bytes;
-	process_end(asker);
-	simdisk_free(&asker->disk);
-	simdisk_init(&asker->disk, below(NEVER));
-	asker->birth = ++run.serial;
+	replica_empty(asker);
 	asker->back_ns = run.now_ns + LEASE_NS;
 	trial_wait(LEASE_NS, STEP_NS);
 	transfer_watch(leader, asker);
@@ -205,4 +212,90 @@ idle_hang_trial(void)
 		    "hang: a status is wrong");
 	leader->slow_ns = 0;
 	work_expect("hang: the replica does not return when its program does");
+}
+
+/* --- copies during a dispute of digests ---------------------------------------------------- */
+
+#define FLAW		(UINT64_C(1) << 40)	/* in `place`, so that snapshots carry it */
+#define DISPUTE_EVENTS	6
+
+static void
+digests_compare(void)
+{
+	EACH(p)
+		p->core.check.next_ns = p->wake_ns = 0;
+	trial_wait(LEASE_NS, STEP_NS);
+}
+
+static void
+voters_await(void)
+{
+	work_expect("dispute: the replicas do not work");
+	run.load = 0;
+	trial_wait(SETTLE_NS, STEP_NS);
+}
+
+/* `keeper` is never emptied.  Only copies start from their directories, because a replay would
+ * remove the flaw from the others. */
+static void
+dispute_disturb(const struct process *keeper, struct process *copy)
+{
+	for (int i = 0; i < DISPUTE_EVENTS && run.failure == NULL; i++) {
+		struct process *p = &processes[below(run.count)];
+		const uint64_t kind = below(3);
+
+		if (kind == 0 && p != keeper) {
+			copy = p;
+			replica_empty(copy);
+		} else if (kind == 1 && run.durable) {
+			power_fail(copy);
+			copy->disk.calls_left = 0;
+		} else {
+			node_isolate(p);
+			trial_wait(3 * LEASE_NS, STEP_NS);
+			digests_compare();
+			network_split(1);
+			trial_wait(3 * LEASE_NS, STEP_NS);
+		}
+		voters_await();
+		if (below(2) == 0)
+			digests_compare();
+	}
+}
+
+/* Neither side has a majority without copies, so each stop fails the run.  The flaw spoils the
+ * history, so this trial must follow the last check of that. */
+void
+dispute_trial(void)
+{
+	const uint64_t first = below(run.count);
+
+	if (trial_begin("Half of the states get a flaw.", OFFER_NS) == NULL)
+		return;
+	CHECKED("copies decide no dispute of digests");
+	replica_empty(&processes[first]);
+	for (uint32_t i = 0; i < run.count / 2; i++)
+		processes[(first + 2 + i) % run.count].object.place |= FLAW;
+	if (below(2) == 0) {
+		processes[first].back_ns += 4 * LEASE_NS;
+		trial_wait(3 * LEASE_NS, STEP_NS);
+		digests_compare();
+	}
+	voters_await();
+	dispute_disturb(&processes[(first + 1) % run.count], &processes[first]);
+	if (run.failure != NULL)
+		return;
+	CHECKED("confirmed copies stop a replica that differs");
+	EACH(p)
+		p->core.check.next_ns = NEVER;
+	trial_wait(LEASE_NS, STEP_NS);
+	EACH(p)
+		p->object = processes->object;
+	digests_compare();
+	run.flawed = &processes[below(run.count)];
+	run.flawed->object.place ^= FLAW;
+	run.flawed->core.check.next_ns = run.flawed->wake_ns = 0;
+	for (int i = 0; i < REPAIR_STEPS && run.flawed != NULL; i++)
+		step();
+	expect(run.flawed == NULL, "dispute: a replica that differs from all others goes on");
 }
