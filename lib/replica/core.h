@@ -80,6 +80,7 @@ struct rules {
 	bool wishes;			/* a replica can leave, decline the lead, or have failed */
 	bool rivals;			/* lineages, swift restores, and turns for snapshots */
 	bool nodes;			/* weighted voters */
+	bool ancestors;			/* they yield to a restarted history without a majority */
 };
 enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_LINEAGE, EDITION_NEWEST };
 extern const struct rules editions[EDITION_NEWEST + 1];

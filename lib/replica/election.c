@@ -95,6 +95,27 @@ candidate_weigh(const struct round *round, const struct hello *hello, struct ver
 		*verdict = next;
 }
 
+/* No majority decides, but an elected log may have all that its rivals have.  A silent member might
+ * have more. */
+static void
+descendant_decide(const struct core *core, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+
+	if (!verdict->rules->ancestors || round->hello_count < core->member_count
+	    || round_count(round, HELLO_CHOSEN) > 0)
+		return;
+	for (uint32_t i = 0; i < round->hello_count && verdict->source == NULL; i++) {
+		const struct hello *hello = round->hello[i];
+
+		if (hello_is_elected(round, hello, verdict->rules)
+		    && rivals_are_ancestors(round, hello)) {
+			verdict->elected = verdict->source = hello;
+			verdict->contested = true;
+		}
+	}
+}
+
 static uint32_t
 round_node_count(const struct round *round)
 {
@@ -211,6 +232,7 @@ election_decide(const struct core *core, const struct rules *rules, struct verdi
 		if (hello_is_elected(round, round->hello[i], rules))
 			candidate_weigh(round, round->hello[i], verdict);
 	replacement_decide(core, verdict);
+	descendant_decide(core, verdict);
 	if (verdict->source == NULL && round->hello_count > 0)
 		founding_decide(core, verdict);
 	return verdict->source != NULL;

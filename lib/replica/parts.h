@@ -122,6 +122,7 @@ bool hello_follows(const struct hello *hello, const struct hello *log);
 /* Returns the answer that has this log and further committed entries, or else `log`. */
 const struct hello *rivals_extend(const struct round *round, const struct hello *log);
 const struct hello *rival_find(const struct round *round, const struct hello *log);
+bool rivals_are_ancestors(const struct round *round, const struct hello *log);
 /* The elected history has a majority, and no rival one has. */
 bool rivals_yield(const struct round *round, const struct verdict *verdict);
 void rivals_note(const struct core *core, const struct verdict *verdict);

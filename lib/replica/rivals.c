@@ -150,6 +150,25 @@ rivals_yield(const struct round *round, const struct verdict *verdict)
 	return history_has_majority(round, verdict->elected, by_nodes);
 }
 
+/* A restart has left it behind, and has kept all its entries.  An empty log proves nothing. */
+static bool
+hello_is_ancestor(const struct hello *hello, const struct hello *log)
+{
+	return hello->says.origin != log->says.origin && hello->says.log_term < log->says.log_term
+	    && hello->says.length > 0
+	    && lineage_compare(&hello->lineage, &log->lineage).proven >= hello->says.length;
+}
+
+bool
+rivals_are_ancestors(const struct round *round, const struct hello *log)
+{
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (!hello_fits(round->hello[i], log, true)
+		    && !hello_is_ancestor(round->hello[i], log))
+			return false;
+	return log->preface.start == REPLICA_START_OPERATOR && !log->electorate.founding;
+}
+
 /* The log of each side tells of the loss, because the program of a rival may end. */
 void
 rivals_note(const struct core *core, const struct verdict *verdict)

@@ -65,7 +65,7 @@ enum {
 	HELLO_CHOSEN = 1 << 18,		/* its restart is for its own history, among rivals */
 	HELLO_RIVAL = 1 << 19,		/* it came late for a log that it does not fit */
 	HELLO_STAND_IN = 1 << 20,	/* its directory may be covered by a late volume */
-	HELLO_NODES = 1 << 21,		/* it knows weighted voters */
+	HELLO_NODES = 1 << 21,		/* it knows weighted voters and ancestors */
 	HELLO_KNOWS_STORED = 1 << 22,	/* it is empty, and has heard of a state on disk */
 	HELLO_UNCONFIRMED = 1 << 23,	/* see check.c; it is read only from a directory */
 };

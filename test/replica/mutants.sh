@@ -146,6 +146,11 @@ mutant 1 "an empty replica ignores the history of its node" "loss" view \
 REPLICA_MISTAKE=old-history-chosen
 mutant 1 "a restart does not end the wait for another history" "progress" view \
     'round_count(&core->round, HELLO_RESTART) > 0' 'false'
+REPLICA_MISTAKE=ancestor
+mutant 1 "an ancestor stops the serving replica" "ancestor" election \
+    'rivals_are_ancestors(round, hello)' 'false'
+mutant 1 "each older history is an ancestor" "ancestor" rivals \
+    '.proven >= hello->says.length' '.proven > 0'
 REPLICA_MISTAKE=deployment
 mutant 2 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'

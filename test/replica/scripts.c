@@ -118,6 +118,61 @@ old_history_chosen(void)
 	require(replicas_recover(REPAIR_STEPS), "progress: the replicas wait after the restart");
 }
 
+/* --- a replica that a restart has left behind ---------------------------------------------- */
+
+/* An idle replica has no entry that the others lack. */
+static void
+program_retire(struct process *p)
+{
+	steps_run(below(PHASE_STEPS / 4));
+	run.load = 0;
+	steps_run(PHASE_STEPS / 2);
+	program_end(p, "The node is removed.");
+	p->back_ns = NEVER;
+	run.load = 8;
+}
+
+static void
+cluster_resize(struct process *p, bool alone)
+{
+	p->alone = alone;
+	core_connected(&p->core, p->node + 1, alone ? 1 : run.count, true);
+	network_split(1);
+	steps_run(PHASE_STEPS / 2);
+}
+
+/* In some runs the others go on without the first replica, and are then no ancestors. */
+static void
+ancestor(void)
+{
+	struct process *back = below(2) == 0 ? second : third;
+	bool is_ancestor;
+	struct object left;
+	uint64_t before;
+
+	if (below(3) == 0) {
+		node_isolate(first);
+		steps_run(PHASE_STEPS / 2);
+	}
+	program_retire(third);
+	program_retire(second);
+	left = back->object;
+	cluster_resize(first, true);
+	require(restart_order(first, false, true), "script: the restart is refused");
+	steps_run(PHASE_STEPS);
+	cluster_resize(first, false);
+	is_ancestor = precedes(left, first->object);
+	back->back_ns = 0;
+	steps_run(PHASE_STEPS);
+	before = first->acknowledged;
+	steps_run(PHASE_STEPS);
+	if (is_ancestor)
+		require(first->acknowledged > before, "ancestor: it stops the serving replica");
+	else
+		require(first->acknowledged == before, "ancestor: a rival is taken for one");
+	second->back_ns = third->back_ns = 0;
+}
+
 const struct script *
 script_find(const char *name)
 {
@@ -127,6 +182,7 @@ script_find(const char *name)
 		{ "skip-partitioned", skip_partitioned, true },
 		{ "old-history", old_history, false },
 		{ "old-history-chosen", old_history_chosen, false },
+		{ "ancestor", ancestor, true },
 	};
 
 	for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)

@@ -86,6 +86,55 @@ copies_confirmed(void)
 	check(differs(3) && acknowledges(0), "the majority stops it");
 }
 
+static void
+nodes_count(uint32_t node_count)
+{
+	EACH(node)
+		core_connected(&node->core, node->core.status.nodeid, node_count, true);
+	time_pass(50, true);
+}
+
+/* Replica 0 is restarted as the only node, and the cluster then grows again. */
+static void
+restart_alone(void)
+{
+	meet("0", true);
+	nodes_count(1);
+	core_restart(&nodes[0].core);
+	check(acknowledges(0), "one node serves after a restart");
+	nodes_count(3);
+}
+
+static void
+ancestors_return(const char *group)
+{
+	scene_begin("an ancestor", "");
+	(void) acknowledges(0);
+	meet("01", true);
+	nodes_count(2);
+	(void) acknowledges(0);
+	restart_alone();
+	meet(group, true);
+	for (const char *digit = group + 1; *digit != '\0'; digit++)
+		check(strstr(nodes[*digit - '0'].core.status.reason, "lack none") != NULL,
+		    "it stops when it returns");
+	check(acknowledges(0), "the serving replica goes on");
+	meet("034", true);
+	check(acknowledges(4) && nodes[4].state == 5, "empty replicas get all commands");
+}
+
+static void
+rival_returns(void)
+{
+	scene_begin("an old history with a further command", "");
+	(void) acknowledges(0);
+	meet("12", false);
+	(void) acknowledges(1);
+	restart_alone();
+	meet("01", true);
+	check(!acknowledges(0) && !nodes[1].core.stopped, "the operator must choose");
+}
+
 int
 main(void)
 {
@@ -95,6 +144,10 @@ main(void)
 	copy_joins("an undetected dispute", 0);
 	restore_decides();
 	copies_confirmed();
+	ancestors_return("01");
+	ancestors_return("02");
+	ancestors_return("012");
+	rival_returns();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);
