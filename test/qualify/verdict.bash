@@ -102,9 +102,9 @@ may_be_forgotten()	# I
 
 needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 
-# A node may be back from a crash, a pause or an outage before Pacemaker has ordered the fence.  With
-# sbd, a crashed daemon is not restarted.  A lossy node stays while the others need not wait for it.
-may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:!(sbd)|sick:*) ]]; }	# FAULT
+# A node may be back from a crash, a pause or an outage before Pacemaker has ordered the fence.
+# With sbd, a crashed daemon is not restarted.  A lossy node stays while nobody must wait for it.
+may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:!(sbd)|sick:*) ]]; } # FAULT
 
 has_stayed()
 {
