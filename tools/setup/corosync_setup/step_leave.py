@@ -88,7 +88,7 @@ class Leave(Step):
         found = [*self._quorum_dangers(plan, before, after),
                  *plan.workload.leave_dangers(away, self.kind)]
         if resources := plan.workload.resources:
-            found += resources.second_copies(self.hosts, self.kind)
+            found.extend(resources.second_copies(self.hosts, self.kind))
         return found
 
     def prepare(self, plan: Plan) -> None:
