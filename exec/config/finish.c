@@ -144,13 +144,18 @@ config_long_silence_ms(const struct config *config)
 	    config->survived_ms);
 }
 
+uint64_t
+config_probation_limit_ns(const struct config *config)
+{
+	return config->on_proxmox ? PROXMOX_OUT_MS * MS_NS : 0;
+}
+
 struct totem_timing
 config_timing_in_use(const struct config *config, bool is_patient)
 {
 	struct totem_timing timing = config->timing;
 
 	timing.announced = is_patient;
-	timing.probation_end_ns = config->on_proxmox ? PROXMOX_OUT_MS * MS_NS : 0;
 	timing.long_silence_ns = config_long_silence_ms(config) * MS_NS + timing.heartbeat_ns;
 	if (is_patient)
 		timing.silence_ns = timing.long_silence_ns;

@@ -419,6 +419,7 @@ struct stall {
 	uint64_t isolated_ns;		/* when the fault last may have been ours */
 	uint64_t served_ns;		/* the last rotation that delivered to the programs */
 	bool allows_probation;		/* the quorum provider does */
+	uint64_t probation_limit_ns;	/* after the failure; 0: there is none */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };
 

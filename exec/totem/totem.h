@@ -112,7 +112,6 @@ struct totem_timing {
 	uint64_t silence_ns;		/* a member that was silent for so long is suspected */
 	uint64_t long_silence_ns;	/* the same while silences are announced; 0: no longer */
 	uint64_t probe_ns;		/* time between two probes of a suspect */
-	uint64_t probation_end_ns;	/* at the latest so long after the failure; 0: no limit */
 	uint32_t probe_count;		/* after so many unanswered probes a suspect is given up */
 	/* rotations without a change before the token rests; at least 2 */
 	uint32_t idle_rotations;
@@ -556,6 +555,8 @@ void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_
 void totem_tie_set(struct totem *totem, uint32_t node_id);
 /* Sets whether a quorate ring may keep a flapping node out.  At first it may not. */
 void totem_probation_allow(struct totem *totem, bool is_allowed);
+/* Sets how long after its failure a node may be kept out.  At first it is 0, for no limit. */
+void totem_probation_limit(struct totem *totem, uint64_t limit_ns);
 /* Ends the probation of the nodes that answer now.  Returns true while one of them may be about to
  * join, which is at most 2 s.  May be called at any time. */
 bool totem_probation_end(struct totem *totem, uint64_t now_ns);

@@ -49,7 +49,7 @@ loss_note(struct totem *t, struct peer *peer)
 static bool
 is_overdue(const struct totem *t, const struct probation *p)
 {
-	const uint64_t limit_ns = t->timing.probation_end_ns;
+	const uint64_t limit_ns = t->stall.probation_limit_ns;
 
 	return limit_ns != 0 && t->now_ns >= p->failed_ns + limit_ns;
 }
