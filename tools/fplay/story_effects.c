@@ -150,6 +150,13 @@ order_find(const struct story *story, const struct story_fence *fence)
 	return at > fence->at - FENCE_NS ? at : 0;
 }
 
+/* Pacemaker learns of an absence and of its end only when delivery goes on. */
+static int64_t
+return_seen_at(const struct incident *one)
+{
+	return one->back_at == 0 ? INT64_MAX : later(one->back_at, one->from + one->stopped);
+}
+
 /* The last incident that has taken the node out of the ring until `to`, unless it was back before
  * `from`. */
 static struct incident *
@@ -158,8 +165,7 @@ absence_find(const struct story *story, unsigned int node, int64_t from, int64_t
 	struct incident *found = NULL;
 
 	INCIDENTS_EACH(one, story)
-		if (nodes_has(&one->gone, node) && one->from <= to
-		    && (one->back_at == 0 || from <= one->back_at)
+		if (nodes_has(&one->gone, node) && one->from <= to && from <= return_seen_at(one)
 		    && (found == NULL || one->from > found->from))
 			found = one;
 	return found;
