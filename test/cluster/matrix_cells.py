@@ -30,7 +30,7 @@ COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["star
             "older+closed": ["set-port"], "older+revoted": ["stop"],
             "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key"],
             "unmanaged": ["restart-one", "remove", "key"],
-            "unmanaged+stopped": ["start", "remove"]}
+            "unmanaged+stopped": ["start", "remove"], "unmanaged+absent": ["remove"]}
 # Neither init nor dissolve loads a file, and upgrade has the steps of restart.  So these commands
 # meet only the edits on all nodes.
 COARSE = ("init", "dissolve", "upgrade")

@@ -165,7 +165,9 @@ class Pacemaker21(Case):
         place = HEALTHY.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
         self.assertRegex(self.verdict(place, [1]), "^refuse: .*place runs only on n1")
         banned = BANNED.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
-        for state in HEALTHY, FAILED, banned:
+        for state in BANNED, banned:
+            self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
+        for state in HEALTHY, FAILED:
             self.assertEqual(self.verdict(state, [1]), "")
 
     def test_a_clone_that_has_failed_elsewhere(self) -> None:

@@ -176,7 +176,12 @@ class Cluster:
 
 
 def _own_file(local: Host) -> Settings:
-    if local.text is None or (own := Settings(local, local.text)).is_example:
+    try:
+        own = None if local.text is None else Settings(local, local.text)
+    except Failure as error:
+        raise Failure(f"{error}\nCorrect the file, or run on a node that has a valid one: "
+                      "corosync-setup sync --from NODE") from None
+    if own is None or own.is_example:
         raise Failure("This machine is in no cluster. Run the command on a member, or begin with "
                       "'corosync-setup init'.")
     own = own if own.has_list else Settings(local, own.text, members=_met(own))

@@ -211,7 +211,6 @@ def add(options: Options, run: Run) -> str:
     node, is_listed = _candidate(cluster, host)
     plan, others = Plan(cluster, run, {node.id: host}), list(cluster.files)
     if votes_later := _waits_for_vote(plan, node):
-        say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
         node.keys["quorum_votes"] = "0"
     load = Load(_changed(cluster, node, True, options.two_node and not votes_later, run),
                 allows_minority=is_listed, newcomers=[node.id],
@@ -232,6 +231,8 @@ def add(options: Options, run: Run) -> str:
                   mode=file.host.mode)] if votes_later else []
     _two_nodes_check([load, *votes][-1].file, options)
     plan.check(load, join, *votes)
+    if votes_later:
+        say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
     join.prepare(plan)
     past.set_aside(run, file, fresh)
     for secret in keys:
@@ -326,7 +327,7 @@ def remove(options: Options, run: Run) -> str:
                       "vote and a second quorum if it returned with its old file. Use --force if "
                       "that cannot happen.")
     stopped = node_names([other for other in file.nodes if other.id not in running])
-    leave = FinalLeave({node.id: host for host in leavers})
+    leave = FinalLeave({node.id: host for host in leavers}, unreached=[node.id] * (not leavers))
     plan = Plan(cluster, run, leave.hosts)
     load = Load(files, allows_minority=options.force, leavers=[node.id],
                 loss=qdevice.loss_text(plan.present) or stopped and f"Without {node.names[0]}, the "

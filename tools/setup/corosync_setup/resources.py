@@ -25,6 +25,7 @@ class Resource:
     configured: int = 0         # the number of instances that are not disabled
     may_promote: bool = True
     is_managed: bool = True
+    is_fence_device: bool = False
     running: list[str] = field(default_factory=list)
     promoted: list[str] = field(default_factory=list)
     promotable: set[str] = field(default_factory=set)
@@ -35,6 +36,10 @@ class Resource:
 
 def _has(element: Element, *flags: str) -> bool:
     return any(element.get(flag) == "true" for flag in flags)
+
+
+def _is_fence_device(instance: Element) -> bool:
+    return instance.get("resource_agent", "").startswith("stonith:")
 
 
 def _score(text: str) -> int:
@@ -81,8 +86,7 @@ class Resources:
                            if self.in_maintenance or _has(node, "maintenance")}
         self._unmanaged = [(each.get("id", ""), node.get("name"))
                            for each in tree.iterfind(".//resource[@managed='false']")
-                           if not each.get("resource_agent", "").startswith("stonith:")
-                           for node in each]
+                           if not _is_fence_device(each) for node in each]
         self.all: dict[str, Resource] = {}
         for section in tree.iterfind("resources"):
             for family in _instances(section):
@@ -115,6 +119,7 @@ class Resources:
         if is_disabled:
             return
         resource.configured += 1
+        resource.is_fence_device = _is_fence_device(instance)
         resource.is_managed &= _has(instance, "managed")
         resource.may_promote = targets.isdisjoint(UNPROMOTED)
         if role in RUNNING and not _has(instance, "failed"):
@@ -161,7 +166,8 @@ class Resources:
             if kind == "restart" and is_managed_elsewhere:
                 remedy = "End the maintenance of that node first."
             elif kind == "remove" and node not in self.online:
-                remedy = "First start Pacemaker there, and end the maintenance."
+                remedy = ("First start Pacemaker there, and end the maintenance. If the machine is "
+                          "off, use --force.")
             else:
                 continue
             if left := self.unmanaged(node):
@@ -173,19 +179,26 @@ class Resources:
             if obstacle := self.stop_obstacle(node):
                 yield Danger(f"failed stop {node}", obstacle)
             yield from (Danger("failed stop", text, True) for text in self.stop_suspects(node))
+        staying = self.online - self.standby - leaving
         for name, resource in self.all.items():
-            others = self.online - self.standby - leaving - resource.banned
+            others = staying - resource.banned
             must_move = bool(resource.running) and leaving.issuperset(resource.running)
             failed = resource.failed & others
             if failed and not must_move and not leaving.isdisjoint(resource.running):
                 yield Danger(f"failed instance {name}", f"The resource {name} has failed on "
                              f"{_listed(failed)}, so its other instances may not start again "
                              f"either. {CLEANUP}{name}", is_mild=True)
-            if not must_move or not others:
+            if not must_move:
+                continue
+            where = f"The resource {name} runs only on {_listed(resource.running)}"
+            if not others:
+                is_service = resource.is_managed and not resource.is_fence_device
+                if is_service and staying:
+                    yield Danger(f"banned {name}", f"{where}, and will stop, because it is banned "
+                                 f"from {_listed(staying)}.", is_mild=True)
                 continue
             # If another node could run a stopped instance of a clone, it would do so already.
             has_stopped_instance = resource.configured > len(resource.running)
-            where = f"The resource {name} runs only on {_listed(resource.running)}"
             if failed == others or (failed and has_stopped_instance):
                 yield Danger(f"last instance {name}", f"{where}, and would stop, because it has "
                              f"failed on {_listed(failed)}. {CLEANUP}{name}")

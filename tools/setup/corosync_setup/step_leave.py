@@ -3,7 +3,7 @@
 """The step Leave: a daemon stops."""
 from __future__ import annotations
 
-from typing import Mapping
+from typing import Collection, Mapping
 
 from . import Failure, fallback, pacemaker, units, witness_state
 from .forecast import DEVICE, WITNESS
@@ -56,6 +56,7 @@ class Leave(Step):
 
     def __init__(self, hosts: Mapping[int, Host], is_judged: bool = True) -> None:
         self.hosts, self.is_judged = dict(hosts), is_judged
+        self.numbers = set(hosts)
 
     def pictures(self, before: Picture) -> list[Picture]:
         known = self.hosts.keys() & before.machines.keys()
@@ -88,7 +89,7 @@ class Leave(Step):
         found = [*self._quorum_dangers(plan, before, after),
                  *plan.workload.leave_dangers(away, self.kind)]
         if resources := plan.workload.resources:
-            found.extend(resources.second_copies(self.hosts, self.kind))
+            found.extend(resources.second_copies(self.numbers, self.kind))
         return found
 
     def prepare(self, plan: Plan) -> None:
@@ -112,6 +113,11 @@ class FinalLeave(Leave):
     """Nodes leave for good.  The Load that deletes them decides about quorum, and verifies it."""
 
     kind = "remove"
+
+    def __init__(self, hosts: Mapping[int, Host], is_judged: bool = True,
+                 unreached: Collection[int] = ()) -> None:
+        super().__init__(hosts, is_judged)
+        self.numbers.update(unreached)
 
     def pictures(self, before: Picture) -> list[Picture]:
         return super().pictures(before)[:1]
