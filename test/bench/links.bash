@@ -30,7 +30,7 @@ cut_here()		# NODE DIRECTION
 	{ links_wait && load_begin; } || { record_failed cut 1024 all; return; }
 	sleep "0.$((300 + RANDOM % 300))"
 	since=$(now)
-	link_cut "$1" 0 "$2"
+	if [ "$2" = none ]; then link_rule "$1" 0 counter; else link_cut "$1" 0 "$2"; fi
 	for ((i = 0; i < 120; i++)); do
 		sleep 0.5
 		[ "$i" -gt 0 ] && all_received_since "$before" && break
@@ -43,6 +43,7 @@ cut_here()		# NODE DIRECTION
 	figures="gap_ms $pause
 		changes_total $(load_changes)
 		lost_total $lost"
+	[ "$2" != none ] || { record_all uncut 1024 "$link_mode" <<< "$figures"; return; }
 	record_all cut 1024 all <<< "$figures" 2> /dev/null
 	record_all cut 1024 "$link_mode" <<< "$figures"
 }
@@ -71,14 +72,14 @@ pause_since()		# I SINCE
 # The distribution's udpu has only one link.
 links_measure()
 {
-	local n flavour link_mode modes=(passive active rr) directions=(both in out)
+	local n flavour link_mode turn count=${#directions[@]}
 	link_prefix=(10.77.0. 10.77.1.)
 	for ((n = 0; n < cuts; n++)); do
-		link_mode=${modes[n % 3]}
+		link_mode=${modes[n % ${#modes[@]}]} turn=$((n / ${#modes[@]}))
 		for flavour in ${flavours/udpu/}; do
 			[ "$flavour" != ours ] && [ "$n" -ge "$stock_cuts" ] && continue
 			with_cluster "$flavour" 3 \
-			    cut_here $((3 - n / 9 % 3)) "${directions[n / 3 % 3]}"
+			    cut_here $((3 - turn / count % 3)) "${directions[turn % count]}"
 		done
 	done
 }

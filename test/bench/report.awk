@@ -56,6 +56,7 @@ BEGIN {
 	kind_word["syscalls"] = "system calls"
 	kind_word["keys"] = "cmap, one client"
 	kind_word["threads"] = "throughput, clients of two threads"
+	kind_word["uncut"] = "no link is cut"
 	kind_word["cut"] = "the link in use is cut"
 	metric_word["changes_total"] = "changes of the membership or the ring"
 	metric_word["lost_total"] = "lost messages"
