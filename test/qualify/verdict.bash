@@ -88,16 +88,21 @@ side_is_off()
 was_stopped()		# I
 {
 	[[ $step == @(restart|upgrade|remove) ]] &&
-		grep "Stopped pacemaker.service" "$work/n$1/daemon.log" |
-		awk -F '[][]' -v since="$round_ms" '1000 * $2 >= since + 0 { found = 1 }
-			END { exit !found }'
+		grep "Stopped pacemaker.service" "$work/n$1/daemon.log" | has_line_of_round
 }
 
-# Only the DC learns that a fenced node has joined again.  If both are lost together, the next DC of
-# Pacemaker 2.1.5 takes that node for stopped, and fences it only if it had a resource.
+has_line_of_round()
+{
+	awk -F '[][]' -v since="$round_ms" '1000 * $2 >= since + 0 { n++ } END { exit !n }'
+}
+
+# Only the DC knows that a node is expected to run.  If both are lost together, the next DC takes
+# that node for stopped, and fences it only if it had a resource.
 may_be_forgotten()	# I
 {
-	((round_losses > 1)) && [ -n "${was_fenced[$1]-}" ]
+	((round_losses > 1)) &&
+		grep -a -h -E "Our (peer on the DC|DC node) [(]n[^$1][)]" "$work"/n?/daemon.log |
+		has_line_of_round
 }
 
 needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
@@ -205,7 +210,6 @@ causes_check()
 	for i in "${!victims[@]}"; do
 		blow=${victims[i]}
 		! is_excused "$i" "$blow" || continue
-		was_fenced[i]=yes
 		cause=$(grep -F "n$i was fenced" "$work/explained.$round" |
 			cut -d '"' -f 4 | xargs)
 		ledger "fence ${choices[blow]%% *} ${cause:-nothing}"
