@@ -143,6 +143,7 @@ struct comparison {
 	const struct config *now, *next;
 	unsigned int reload_count, restart_count;
 	bool blocked, json;
+	bool breaks_link;
 };
 
 static void
@@ -171,6 +172,9 @@ comparison_end(const struct comparison *c)
 		(void) fprintf(stderr, "corosync: %u of %u changes need a restart of the daemons, "
 		    "and %s\n", c->restart_count, c->restart_count + c->reload_count, c->blocked
 		    ? "a reload is refused until then" : "a reload applies only the others");
+	else if (c->breaks_link)
+		(void) fprintf(stderr, "corosync: a running cluster refuses to reload this file, "
+		    "because it leaves a link down\n");
 	else if (c->reload_count > 0)
 		(void) fprintf(stderr, "corosync: 'corosync-cfgtool -R' applies the changes when "
 		    "all nodes have the file\n");
@@ -266,6 +270,8 @@ reload_compare_print(struct daemon *d)
 			while (reload_change_next(now->keys, next, &change))
 				change_print(&comparison, &change);
 			key_compare(d, now, path, &comparison);
+			comparison.breaks_link = config_link_fault_new(&now->config, &d->config,
+			    &d->reports) != NULL;
 			comparison_end(&comparison);
 		}
 	}

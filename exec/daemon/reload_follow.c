@@ -5,6 +5,7 @@
  * This applies them to this daemon, until the next reload.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,16 +17,31 @@
 
 #define SOURCE		"the database"	/* where a wrong value stands, for the log */
 #define SUBSYS_PREFIX	"logging.logger_subsys."
+#define NOTABLE_NS	(10 * SEC_NS)	/* by which the failure timeout falls */
+
+/* Engines and their clients rely on the end of a lease, so a granted one cannot be shortened. */
+static void
+timeout_report(const struct config *now, const struct config *next)
+{
+	const uint64_t old_ns = totem_verdict_ns(&now->timing);
+	const uint64_t new_ns = totem_verdict_ns(&next->timing);
+	char text[CONFIG_TEXT_MAX];
+
+	config_timing_text(next, text);
+	if (new_ns != old_ns)
+		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", text);
+	if (old_ns > new_ns + NOTABLE_NS)
+		log_line(LOG_SUBSYS_TOTEM, LOG_WARNING, "The earlier failure timeout has not run "
+		    "out. If a node fails within %" PRIu64 " s, quorum waits until then.",
+		    old_ns / SEC_NS + 1);
+}
 
 void
 reload_settings_take(struct reload *reload, const struct config *next)
 {
 	struct daemon *d = reload->daemon;
-	char text[CONFIG_TEXT_MAX];
 
-	config_timing_text(next, text);
-	if (totem_verdict_ns(&next->timing) != totem_verdict_ns(&d->config.timing))
-		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", text);
+	timeout_report(&d->config, next);
 	config_change_take(&d->config, next);
 	nodes_change(d, next);
 	daemon_links_apply(d);

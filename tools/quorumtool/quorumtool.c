@@ -112,6 +112,16 @@ refusal_blame(const struct daemon *daemon)
 		    " are running. Copy their corosync.conf to this node.\n", version);
 }
 
+static void
+expected_blame(const struct daemon *daemon, unsigned int expected)
+{
+	struct votequorum_info info;
+
+	if (votequorum_getinfo(daemon->votes, 0, &info) == CS_OK && expected < info.total_votes)
+		(void) fprintf(stderr, PROGRAM ": The expected votes cannot be fewer than the %u "
+		    "that are present.\n", info.total_votes);
+}
+
 static int
 do_change(const struct daemon *daemon, const struct options *options)
 {
@@ -137,6 +147,8 @@ do_change(const struct daemon *daemon, const struct options *options)
 		patience_begin(PROGRAM);
 		witness_blame(daemon);
 		refusal_blame(daemon);
+		if (options->command == COMMAND_EXPECTED)
+			expected_blame(daemon, options->expected);
 		patience_end();
 	}
 	trouble_denied(PROGRAM, error);
