@@ -128,7 +128,10 @@ on_config_key(void *host, enum cs_key_step step)
 {
 	const struct daemon *d = host;
 
-	return d->reload == NULL ? -EAGAIN : reload_key_step(d->reload, step);
+	if (d->reload == NULL)
+		return -EAGAIN;
+	return step == CS_KEY_SWITCH ? reload_use_key_only(d->reload)
+	    : reload_key_step(d->reload, step);
 }
 
 static const char *

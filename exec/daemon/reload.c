@@ -259,6 +259,20 @@ reload_use(struct reload *reload)
 	return r;
 }
 
+int
+reload_use_key_only(struct reload *reload)
+{
+	struct daemon *d = reload->daemon;
+	int r;
+
+	if (reload->next == NULL || reload->next->config.cipher != d->config.cipher)
+		return -EINVAL;
+	r = reload_key_use(d, reload->next);
+	reload->next = reload_file_free(reload->next);
+	reload_copy_write(d, RELOAD_COPY_KEY, NULL, 0);
+	return r;
+}
+
 const char *
 reload_common(const struct reload *reload)
 {

@@ -20,6 +20,7 @@ struct reload *reload_free(struct reload *reload);
 int reload_read(struct reload *reload);
 int reload_key_step(struct reload *reload, enum cs_key_step step);
 int reload_use(struct reload *reload);
+int reload_use_key_only(struct reload *reload);
 const char *reload_common(const struct reload *reload);
 /* CS_COMMAND_PATHS */
 int reload_paths(struct reload *reload, const void *request, size_t len);

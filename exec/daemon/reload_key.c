@@ -21,6 +21,7 @@ reload_key_tell(const struct daemon *d, struct reload_file *file, struct cs_conf
 	told->key_is_new = file->key_is_new = !daemon_key_equal(d->keys.own, file->key);
 	if (!told->key_is_new)
 		return;
+	told->keeps_cipher = file->config.cipher == d->config.cipher;
 	told->key_is_heard = file->key != NULL
 	    ? crypto_recognises(file->key, d->strange, sizeof d->strange)
 	    : d->strange_ns != 0 && !crypto_is_sealed(d->strange, sizeof d->strange);

@@ -44,6 +44,7 @@ enum cfg_message {
 #define CFG_VERSION_KEY		4u	/* the secret key can change */
 #define CFG_VERSION_PATIENCE	5u
 #define CFG_VERSION_PROBES	6u
+#define CFG_VERSION_KEY_ONLY	6u
 
 struct cfg_client {
 	LIST_ENTRY(cfg_client) link;
@@ -114,6 +115,12 @@ struct cfg_paths {
 	char failure[CFG_TEXT_MAX + 32];
 };
 
+enum cfg_purpose {
+	CFG_FOR_FILE,
+	CFG_FOR_HEARD_KEY,	/* the whole file, which this node asks for because of its key */
+	CFG_FOR_KEY_ONLY,	/* the rest of the file is neither compared nor applied */
+};
+
 struct cfg_reload {
 	struct cfg_late late;
 	enum cfg_reload_state state;
@@ -126,6 +133,8 @@ struct cfg_reload {
 	bool leaves;			/* this node is not in the new node list */
 	uint64_t look_said;		/* hash of the last error that a look has logged */
 	bool key_is_new;		/* in the file that was read last */
+	bool keeps_cipher;
+	enum cfg_purpose purpose;
 	bool has_two_keys;
 	size_t switched_count;
 	uint64_t heard_from_ns;		/* frames with another key have no effect until then */
@@ -229,6 +238,7 @@ bool cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_T
 /* cfg_key.c */
 /* Whether the list changes the secret key, and that is not possible with these members. */
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
+bool cfg_key_is_separable(const struct cfg *cfg);	/* from the rest of the file */
 bool cfg_key_accept(struct cfg *cfg);	/* false: the file's new key cannot be used */
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */
 

@@ -12,6 +12,7 @@
  *
  * A partition can leave some nodes with the old key, at any step or before the first.  One rule
  * mends that: a node that hears frames with the key of its own file asks its ring for a reload.
+ * If the files are refused, it asks for the key alone, so that they keep no restarted node out.
  */
 #include <inttypes.h>
 
@@ -33,6 +34,14 @@ cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 			text_add(&text, "node %" PRIu32 " cannot be removed while the secret key "
 			    "changes; stop it first, or use two reloads", cfg->member[i].node_id);
 	return text.len > 0;
+}
+
+/* A new cipher needs the whole file, because the database would still show the old one. */
+bool
+cfg_key_is_separable(const struct cfg *cfg)
+{
+	return cfg->reload.key_is_new && cfg->reload.keeps_cipher
+	    && cfg_older_member(cfg, CFG_VERSION_KEY_ONLY) == 0;
 }
 
 bool

@@ -6,6 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/engine/engine.h>
+#include <corosync/util/text.h>
+
 #include "exec/engines/cfg/cfg_list.h"
 
 bool
@@ -109,4 +112,15 @@ cfg_list_ask(const char *list, const char *used, bool is_forced)
 		forced = NULL;
 	free(text);
 	return forced;
+}
+
+void
+cfg_list_key_only(const char *list, char out[CFG_TEXT_MAX])
+{
+	const char *print = cfg_list_value(list, CS_LIST_KEY_PRINT);
+	struct text text = text_begin(out, CFG_TEXT_MAX);
+
+	text_add(&text, CFG_LIST_KEY_ONLY " 1\n");
+	if (print[0] != '\0')
+		text_add(&text, CS_LIST_KEY_PRINT " %.*s\n", (int) strcspn(print, "\n"), print);
 }

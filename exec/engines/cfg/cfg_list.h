@@ -14,6 +14,7 @@
 #define CFG_LIST_NODE	"nodelist.node:"	/* and the id, a dot and the key */
 #define CFG_LIST_WAS	"was:"		/* the same for an address in use, behind the list of ASK */
 #define CFG_LIST_FORCED	"\nforced 1\n"	/* the last line of an ASK that skips the probes */
+#define CFG_LIST_KEY_ONLY "key_only"	/* the name of a line in an ASK for the key alone */
 
 struct cfg_line {
 	char name[300];
@@ -48,6 +49,8 @@ bool cfg_list_lacks_node(const char *list, uint32_t node_id);
 char *cfg_list_addresses(const char *head, const char *list, uint32_t node_id, const char *prefix);
 /* The text of ASK, in the same way. */
 char *cfg_list_ask(const char *list, const char *used, bool is_forced);
+/* Writes the list for an ASK that concerns only the new key of `list`. */
+void cfg_list_key_only(const char *list, char out[CFG_TEXT_MAX]);
 
 /* cfg_judge.c: writes how our list differs from theirs.  False: it does not. */
 bool cfg_judge_differs(const struct cfg_pair *pair, char why[CFG_TEXT_MAX]);

@@ -53,6 +53,12 @@
 
 /* --- steps that several states share --------------------------------------------------------- */
 
+static bool
+is_key_only(const struct cfg *cfg)
+{
+	return cfg->reload.purpose == CFG_FOR_KEY_ONLY;
+}
+
 static void
 state_enter(struct cfg *cfg, enum cfg_reload_state state)
 {
@@ -60,6 +66,8 @@ state_enter(struct cfg *cfg, enum cfg_reload_state state)
 
 	cs_assert(cfg->reload.round.open || state < CFG_RELOAD_PROBING || state > CFG_RELOAD_VOTED);
 	cfg->reload.state = state;
+	if (state == CFG_RELOAD_IDLE)
+		cfg->reload.purpose = CFG_FOR_FILE;
 	cfg_timer_set(cfg, CFG_TIMER_STATE, reads ? READ_NS
 	    : state == CFG_RELOAD_PROBING ? CFG_PATHS_LOOK_NS
 	    : state == CFG_RELOAD_PAUSED ? PAUSE_NS : CFG_NEVER);
@@ -142,7 +150,7 @@ paths_begin(struct cfg *cfg, bool is_forced)
 {
 	char why[CFG_TEXT_MAX] = "";
 
-	paths_decide(cfg, cfg_paths_begin(cfg, is_forced, why), why);
+	paths_decide(cfg, is_key_only(cfg) ? CFG_APPLY : cfg_paths_begin(cfg, is_forced, why), why);
 }
 
 /* This node cannot go on: it votes against the open round, or ends its own request. */
@@ -213,6 +221,7 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 		return;
 	}
 	reload->caller = client;
+	reload->purpose = CFG_FOR_FILE;
 	reload->is_forced = request->function == CFG_CALL_RELOAD_FORCED;
 	older = cfg_older_member(cfg, CFG_VERSION_RELOAD);
 	if (older == 0) {
@@ -225,13 +234,28 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 }
 
 static void
-look_begin(struct cfg *cfg)
+look_begin(struct cfg *cfg, enum cfg_purpose purpose)
 {
 	if (cfg->reload.state != CFG_RELOAD_IDLE || !cfg_ring_runs(cfg)
 	    || cfg->ops->config_read(cfg->host) < 0)
 		return;
 	cfg_key_settle(cfg);		/* it may be overdue, and does nothing during the look */
 	state_enter(cfg, CFG_RELOAD_LOOKING);
+	cfg->reload.purpose = purpose;
+}
+
+/* A member may lack the file, and must not be asked all the time. */
+static void
+request_refuse(struct cfg *cfg, const char *why)
+{
+	const bool key_may_follow = !is_key_only(cfg) && cfg_key_is_separable(cfg);
+	const bool is_heard = cfg->reload.purpose == CFG_FOR_HEARD_KEY;
+
+	request_end(cfg, CS_ERR_INVALID_PARAM, why);
+	if (!key_may_follow)
+		cfg->reload.heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
+	else if (is_heard)
+		look_begin(cfg, CFG_FOR_KEY_ONLY);
 }
 
 void
@@ -243,7 +267,7 @@ cfg_outdated_changed(void *instance, const struct cs_store_change *change)
 		cfg_timer_set(cfg, CFG_TIMER_OUTDATED,
 		    change->event == CS_STORE_DELETE ? CFG_NEVER : 0);
 	else if (cfg->ops->now_ns(cfg->host) >= cfg->reload.heard_from_ns)
-		look_begin(cfg);
+		look_begin(cfg, CFG_FOR_FILE);
 }
 
 void
@@ -251,7 +275,7 @@ cfg_outdated_look(struct cfg *cfg)
 {
 	cfg_timer_set(cfg, CFG_TIMER_OUTDATED, LOOK_NS);
 	if (cfg->member_count == 1)
-		look_begin(cfg);
+		look_begin(cfg, CFG_FOR_FILE);
 }
 
 void
@@ -265,7 +289,8 @@ cfg_reload_expire(struct cfg *cfg)
 		paths_decide(cfg, cfg_paths_look(cfg, why), why);
 	else
 		request_fail(cfg, CS_ERR_TIMEOUT, "the configuration file, or the name of a user "
-		    "or group in it, could not be read within 10 s");
+		    "or group in it, could not be read within 10 s; if it has a new host name, "
+		    "check the name server");
 }
 
 /* --- the file was read ----------------------------------------------------------------------- */
@@ -287,7 +312,10 @@ look_finds(struct cfg *cfg, const struct cs_config_file *file)
 		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
 		    "cannot use its file: %s", file->why);
 	cfg->reload.look_said = said;
+	if (is_key_only(cfg))
+		return file->key_is_heard && cfg_key_is_separable(cfg);
 	if (file->error == 0 && file->key_is_heard) {
+		cfg->reload.purpose = CFG_FOR_HEARD_KEY;
 		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already encrypts as this node's "
 		    "file says, so the file is reloaded.");
 		return true;
@@ -354,28 +382,42 @@ late_holds(struct cfg *cfg, const char *list)
 	return true;
 }
 
-/* The arguments are those of file_vote(). */
+/* The arguments of these two are those of file_vote(). */
+static bool
+own_file_is_refused(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
+{
+	const char *used = cfg->ops->config_common(cfg->host);
+
+	if (list == NULL)
+		return true;
+	if (is_key_only(cfg))
+		return false;
+	return cfg_judge_new_id(used, list, cfg->ops->node_id(cfg->host), why)
+	    || cfg_key_is_refused(cfg, list, why)
+	    || (!is_kept_out(cfg) && cfg_witness_refuses(cfg, list, why));
+}
+
 static void
 file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
 	const char *used = cfg->ops->config_common(cfg->host);
 	const uint32_t own_id = cfg->ops->node_id(cfg->host);
-	const char *failure = cfg_paths_failure(cfg);
+	const char *failure = is_key_only(cfg) ? NULL : cfg_paths_failure(cfg);
 	uint8_t body[8];
 	struct buf_writer out = buf_writer(body, sizeof body);
 	char *text;
 
-	if (list == NULL || cfg_judge_new_id(used, list, own_id, why)
-	    || cfg_key_is_refused(cfg, list, why)
-	    || (!is_kept_out(cfg) && cfg_witness_refuses(cfg, list, why))) {
-		cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: node %" PRIu32
-		    ": %s", own_id, why);
-		cfg->reload.heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
-		request_fail(cfg, CS_ERR_INVALID_PARAM, why);
+	if (own_file_is_refused(cfg, list, why)) {
+		struct text reason = TEXT_NEW(CFG_TEXT_MAX + 32);
+
+		text_add(&reason, "node %" PRIu32 ": %s", own_id, why);
+		cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: %s",
+		    reason.str);
+		request_refuse(cfg, reason.str);
 		return;
 	}
 	if (failure != NULL) {
-		request_end(cfg, CS_ERR_INVALID_PARAM, failure);
+		request_refuse(cfg, failure);
 		return;
 	}
 	state_enter(cfg, CFG_RELOAD_ASKED);
@@ -393,19 +435,24 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	struct cfg_reload *reload = &cfg->reload;
 	const char *list = file->error < 0 ? NULL : file->common;
 	const uint64_t hash = hash_text(file->common);
-	char why[CFG_TEXT_MAX] = "";
+	char why[CFG_TEXT_MAX] = "", key_list[CFG_TEXT_MAX];
 
 	if (reload->state != CFG_RELOAD_READING && reload->state != CFG_RELOAD_LOOKING)
 		return;			/* nobody waits for it any more */
 	reload->key_is_new = file->key_is_new;
+	reload->keeps_cipher = file->keeps_cipher;
 	reload->late.client_writes = file->client_writes;
 	if (hash != reload->list_hash)
 		reload->late.shared_ns = 0;	/* files still arrive, so the next wait is whole */
 	reload->list_hash = hash;
-	if (list == NULL)
+	if (list == NULL) {
 		(void) snprintf(why, sizeof why, "%s", file->why);
-	else
+	} else if (is_key_only(cfg)) {
+		cfg_list_key_only(file->keeps_cipher ? list : "", key_list);
+		list = key_list;
+	} else {
 		cfg_remarks_make(cfg, file);
+	}
 	if (reload->round.open)
 		file_vote(cfg, list, why);
 	else if (reload->state == CFG_RELOAD_LOOKING && !look_finds(cfg, file))
@@ -432,6 +479,8 @@ ask_examine(struct cfg *cfg, const struct buf_reader *in)
 		return;
 	}
 	reload->key_is_new = false;
+	if (cfg_list_value(reload->theirs, CFG_LIST_KEY_ONLY)[0] != '\0')
+		reload->purpose = CFG_FOR_KEY_ONLY;
 	cfg_remarks_clear(cfg);
 	reload->leaves = cfg_list_lacks_node(reload->theirs, own_id);
 	if (reload->leaves && (cfg_judge_new_id(used, reload->theirs, own_id, why)
@@ -467,10 +516,35 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	}
 }
 
+static void
+switched_send(struct cfg *cfg)
+{
+	state_enter(cfg, CFG_RELOAD_SWITCHED);
+	cfg->reload.switched_count = 0;
+	cfg->reload.heard_from_ns = 0;
+	cfg_send(cfg, CFG_MESSAGE_SWITCHED, "", 0, "");
+}
+
+static void
+key_apply(struct cfg *cfg)
+{
+	cs_assert(cfg->reload.caller == NULL);
+	if (cfg->ops->config_key(cfg->host, CS_KEY_SWITCH) < 0)
+		cfg->ops->fail(cfg->host, "the new key cannot be used here, although the other "
+		    "nodes use it");
+	cfg->ops->log(cfg->host, LOG_WARNING, "Only the new key was loaded, because the "
+	    "configuration files were refused. Correct them, and reload.");
+	switched_send(cfg);
+}
+
 /* All nodes are here at the same place in the order. */
 static void
 apply(struct cfg *cfg)
 {
+	if (is_key_only(cfg)) {
+		key_apply(cfg);
+		return;
+	}
 	cfg->compare.done = true;	/* all members have just compared their files */
 	cfg_text_store(cfg, "config.reload_restart_needed", cfg->remarks.kept);
 	if (cfg->reload.leaves) {
@@ -486,14 +560,10 @@ apply(struct cfg *cfg)
 	cfg_versions_equal(cfg);
 	cfg->ops->log(cfg->host, LOG_NOTICE, "The new configuration is in use on all nodes.");
 	cfg_paths_warn(cfg);
-	if (!cfg->reload.key_is_new) {
+	if (cfg->reload.key_is_new)
+		switched_send(cfg);
+	else
 		request_end(cfg, CS_OK, cfg->paths.warnings);
-		return;
-	}
-	state_enter(cfg, CFG_RELOAD_SWITCHED);
-	cfg->reload.switched_count = 0;
-	cfg->reload.heard_from_ns = 0;
-	cfg_send(cfg, CFG_MESSAGE_SWITCHED, "", 0, "");
 }
 
 void
@@ -521,9 +591,7 @@ refuse(struct cfg *cfg, uint32_t from, bool is_newer, const struct buf_reader *i
 		return;			/* only the asking node has a caller */
 	cfg->ops->log(cfg->host, is_newer ? LOG_NOTICE : LOG_ERR, "The configuration stays as it "
 	    "is on all nodes: %s", why);
-	/* A member may lack the file, and must not be asked all the time. */
-	reload->heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
-	request_end(cfg, CS_ERR_INVALID_PARAM, why);
+	request_refuse(cfg, why);
 }
 
 void
@@ -582,6 +650,7 @@ cfg_reload_abort(struct cfg *cfg)
 {
 	const bool has_voted = cfg->reload.state == CFG_RELOAD_VOTED;
 
+	cfg->reload.heard_from_ns = 0;	/* the member that refused may have left */
 	cfg_paths_end(cfg, CS_PATHS_ABORT);
 	if (cfg_round_end(&cfg->reload.round))
 		cfg->ops->log(cfg->host, LOG_NOTICE, "The configuration stays as it is on %s, "

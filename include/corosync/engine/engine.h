@@ -202,12 +202,14 @@ struct cs_config_file {
 	/* Since 0.5.0; see `size`.  The client that asks for reloads also writes the file, so no
 	 * newer one arrives while that client waits. */
 	bool client_writes;
+	bool keeps_cipher;		/* so CS_KEY_SWITCH is possible if the key is new */
 };
 
 enum cs_key_step {
 	CS_KEY_ACCEPT,	/* also accept the new key of the file; config_use() then sends with it */
 	CS_KEY_GREET,	/* all members accept it, so the sessions of that key can be proven */
 	CS_KEY_FORGET,	/* accept only the key in use */
+	CS_KEY_SWITCH,	/* since 0.5.0: send with the accepted key, and apply nothing else */
 };
 
 enum cs_paths_step {
