@@ -4,14 +4,19 @@
 
 A signal handler can interrupt a method of `Future` while that has its lock.  If the handler waits
 for the replica, whose thread needs the lock, both hang.  If it raises, the lock can stay held.
+
+`wait()` and `as_completed()` of `concurrent.futures` have no public interface to a future.  They
+need its `_condition`, `_state` and `_waiters`, and pass a waiter with `event`, `add_result()` and
+`add_exception()`.  test_compatible.py fails if a version of Python changes that.
 """
 
 from __future__ import annotations
 
 import logging
 import queue
+import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from concurrent.futures import Future, InvalidStateError, TimeoutError as FutureTimeoutError
 from typing import Any
 
@@ -40,6 +45,12 @@ class CommandFuture(Future[Result]):
 
     def running(self) -> bool:
         return not self.done()
+
+    def cancel(self) -> bool:
+        return False
+
+    def cancelled(self) -> bool:
+        return False
 
     def exception(self, timeout: float | None = None) -> BaseException | None:
         deadline = deadline_from(timeout)
@@ -165,14 +176,23 @@ class _Mailbox:
                 if time_left(deadline) == 0:
                     break
                 if timeout is None:     # Otherwise the program expects unfinished futures.
-                    self._owners_check()
+                    # The waiter does not know the futures, so read the caller's public parameter.
+                    self._progress_check(sys._getframe(1).f_locals.get("fs", ()))
                 continue
             if future is not None:
                 waiter = self.pending.pop(future)
                 (waiter.add_result if future._exception is None else waiter.add_exception)(future)
         return self._is_set
 
-    def _owners_check(self) -> None:
-        owners = {future._owner for future in self.pending}
-        if owners and all(owner.obstacle() for owner in owners):
-            owners.pop().check()
+    def _progress_check(self, futures: Iterable[Future[Any]]) -> None:
+        """Raise if none of the futures can end the wait."""
+        error = None
+        for future in futures:
+            if not isinstance(future, CommandFuture):
+                # A cancelled future counts only when its executor has noticed that.
+                if not future.done() or getattr(future, "_state") == "CANCELLED":
+                    return
+            elif future in self.pending and (error := future._owner.obstacle()) is None:
+                return
+        if error is not None and self.finished.empty():
+            raise error

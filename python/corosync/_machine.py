@@ -25,6 +25,7 @@ from enum import IntEnum
 from typing import Any, NamedTuple, Union
 
 from . import _native
+from ._loops import call_in, settle
 from ._owner import Owner
 from .errors import CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM, CS_ERR_TIMEOUT
 from .errors import CS_ERR_ACCESS, CS_ERR_EXIST, CS_ERR_TRY_AGAIN, CS_OK, AccessError, ExistError
@@ -524,13 +525,18 @@ class Machine:
         waiter, is_barrier = self._waiters.pop(request, (None, False))
         if waiter is None or waiter.done():
             return
-        if isinstance(waiter, asyncio.Future) and waiter.get_loop().is_closed():
-            waiter = concurrent.futures.Future()        # Its callbacks can no longer run.
+        error = None
         if outcome == _APPLIED:
             self.failure = None
+        else:
+            error = self.error(is_barrier or outcome == _NOT_APPLIED)
+        if isinstance(waiter, asyncio.Future) and (
+                self.closed or waiter.get_loop() is not self.owner.loop):
+            call_in(waiter.get_loop(), settle, waiter, result, error)
+        elif error is None:
             waiter.set_result(result)
         else:
-            waiter.set_exception(self.error(is_barrier or outcome == _NOT_APPLIED))
+            waiter.set_exception(error)
 
     def _news_log(self, status: ReplicaStatus) -> None:
         if (status.state, status.cause) != self._seen:

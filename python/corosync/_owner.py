@@ -3,8 +3,7 @@
 """The rule for all calls that wait: the caller must not wait for something that cannot run.
 
 A forked child has none of its parent's threads.  A callback and a block of `reading()` hold up the
-next callback.  An event loop wakes only its own tasks, and only while it runs.  A signal handler
-has the context of the code that it has interrupted.
+next callback.  A signal handler has the context of the code that it has interrupted.
 """
 
 from __future__ import annotations
@@ -54,25 +53,21 @@ class Owner:
                 return claim
         return None
 
-    def obstacle(self, loop: AbstractEventLoop | None = None, *, polls: bool = False,
+    def obstacle(self,
                  refusal: type[BadOperationError] = BadOperationError) -> CorosyncError | None:
-        """Return why the caller cannot wait, or None.  A task that `polls` needs no wake-up."""
+        """Return why the caller cannot wait, or None."""
         if self.is_parent():
             return BadHandleError(self.what, 9, "it belongs to the parent process; open it after "
                                   "fork()")
-        if self.is_calling_back() or self.claim(threading.get_ident()):
+        if self.is_calling_back() or self.claims and self.claim(threading.get_ident()):
             return refusal(self.what, 20, "a callback, a block of reading(), or a signal handler "
                            "that interrupts one, cannot wait for a command or a state; use "
                            "begin(), and wait for its future elsewhere")
-        if self.loop is not None and self.loop is not loop and not (
-                polls and self.loop.is_running()):
-            return refusal(self.what, 20, "another event loop uses it; make the call there, for "
-                           "example with asyncio.run_coroutine_threadsafe()")
         return None
 
-    def check(self, loop: AbstractEventLoop | None = None, *, polls: bool = False) -> None:
+    def check(self) -> None:
         """Raise if the caller cannot wait."""
-        if (error := self.obstacle(loop, polls=polls)) is not None:
+        if (error := self.obstacle()) is not None:
             raise error
 
     def lock_check(self, lock: Any) -> None:

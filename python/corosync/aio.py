@@ -9,20 +9,22 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import threading
 import time
-from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Future
 from typing import Any, Generic, TypeVar, Union
 
 from . import database, group, quorum
+from ._loops import Standstill, StrandedError, Turns, call_in, settle
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
 from ._machine import ReplicaStatus, to_bytes
 from ._owner import Owner
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._typing import Self
 from ._worker import Result, stop_deferred, thread_start, with_callbacks
-from .errors import BadHandleError
+from .errors import CS_ERR_TRY_AGAIN, BadHandleError, BadOperationError, CorosyncError
+from .errors import NotAppliedError
 
 Event = TypeVar("Event")
 
@@ -65,50 +67,6 @@ async def _task_wait(task: asyncio.Task[None]) -> None:
         await asyncio.sleep(LONGEST_PAUSE)
 
 
-class _Turns:
-    """Concurrent calls proceed in their order.  Unlike `asyncio.Lock`, it can change its loop."""
-
-    def __init__(self) -> None:
-        self.waiting: deque[asyncio.Future[None] | None] = deque()  # The first one has its turn.
-        self._owner = Owner("connection")
-
-    async def acquire(self, timeout: float | None = None) -> bool:
-        """Wait for the earlier calls.  False: the time has run out."""
-        loop = asyncio.get_running_loop()
-        if not self.waiting:        # A future is expensive, above all in debug mode.
-            self._owner = Owner("connection", loop)
-            self.waiting.append(None)
-            return True
-        self._owner.check(loop)
-        turn: asyncio.Future[None] = loop.create_future()
-        self.waiting.append(turn)
-        has_turn = False
-        try:
-            await asyncio.wait([turn], timeout=timeout)
-            has_turn = turn.done()
-            return has_turn
-        finally:
-            if not has_turn:
-                self.waiting.remove(turn)
-                self._give()
-
-    def release(self) -> None:
-        """Let the next call proceed."""
-        self.waiting.popleft()
-        self._give()
-
-    def _give(self) -> None:
-        first = self.waiting[0] if self.waiting else None
-        if first is not None and not first.done():
-            first.set_result(None)
-
-    async def __aenter__(self) -> None:
-        await self.acquire()
-
-    async def __aexit__(self, *cause: object) -> None:
-        self.release()
-
-
 def _in_loop(function: Callable[..., Result]) -> Callable[..., Result]:
     """Return a function with which another thread calls this one in the running event loop."""
     loop = asyncio.get_running_loop()
@@ -128,9 +86,9 @@ class AsyncSource(Generic[Event]):
 
     def __init__(self, connect: Callable[[], Source[Event]]) -> None:
         self._connect = connect
-        self._waiting: set[asyncio.Future[None]] = set()
+        self._waiting: dict[asyncio.Future[None], int] = {}     # one per loop, with the descriptor
         self._calls = 0
-        self._senders, self._receivers = _Turns(), _Turns()
+        self._senders, self._receivers = Turns(), Turns()
 
     async def open(self) -> Self:
         """Connect.  `async with` does it, too."""
@@ -144,7 +102,7 @@ class AsyncSource(Generic[Event]):
         if source is None:
             return
         if not source._owner.is_parent():       # The child shares the selector of the loop.
-            self._stop_waiting(source)
+            self._stop_waiting()
         await _in_thread(source.close)
 
     async def receive(self) -> Event:
@@ -152,47 +110,54 @@ class AsyncSource(Generic[Event]):
 
         Raises `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
-        async with self._receivers:
-            await self._turn()
+        loop = asyncio.get_running_loop()
+        if not self._receivers.take(loop):
+            await self._receivers.wait(loop)
+        try:
+            if self._must_yield():
+                await asyncio.sleep(0)
             while True:
                 source = self._opened()
-                event = source._take()
+                if len(self._receivers.busy) > 1 or self._senders.busy:
+                    source._owner.lock_check(source._lock)
+                with source._lock:
+                    event = source._take()
                 if event is not None:
                     return event
-                await self._readable(source)
+                await self._readable(loop, source.fileno())
+        finally:
+            self._receivers.release(loop)
 
-    async def _turn(self) -> None:
-        """Let other tasks run now and then, also when there is always something to do."""
+    def _must_yield(self) -> bool:
+        """Other tasks must run now and then, also when there is always something to do."""
         self._calls = (self._calls + 1) % _CALLS_IN_TURN
-        if self._calls == 0:
-            await asyncio.sleep(0)
+        return self._calls == 0
 
     def _opened(self) -> Source[Event]:
         if self._source is None:
             raise BadHandleError("connection", 9, "it is not open")
         return self._source
 
-    async def _readable(self, source: Source[Event]) -> None:
+    async def _readable(self, loop: asyncio.AbstractEventLoop, descriptor: int) -> None:
         """Wait until there may be an event."""
-        loop = asyncio.get_running_loop()
         future: asyncio.Future[None] = loop.create_future()
-        if not self._waiting:
-            loop.add_reader(source.fileno(), self._stop_waiting, source)
-        self._waiting.add(future)
+        self._waiting[future] = descriptor
         try:
+            self._opened()      # Another thread may have closed it without seeing this future.
+            loop.add_reader(descriptor, self._wake, future)
             await future
         finally:
-            self._waiting.discard(future)
-            if not self._waiting and self._source is source:
-                loop.remove_reader(source.fileno())
+            if self._waiting.pop(future, None) is not None:
+                loop.remove_reader(descriptor)
 
-    def _stop_waiting(self, source: Source[Event]) -> None:
-        if self._waiting:
-            asyncio.get_running_loop().remove_reader(source.fileno())
-        waiting, self._waiting = self._waiting, set()
-        for future in waiting:
-            if not future.done():
-                future.set_result(None)
+    def _wake(self, future: asyncio.Future[None]) -> None:
+        if (descriptor := self._waiting.pop(future, None)) is not None:
+            future.get_loop().remove_reader(descriptor)
+            settle(future, None, None)
+
+    def _stop_waiting(self) -> None:
+        for future in self._waiting.copy():
+            call_in(future.get_loop(), self._wake, future)
 
     async def __aenter__(self) -> Self:
         return await self.open()
@@ -233,29 +198,36 @@ class BaseGroup(AsyncSource[Event]):
         The call waits while the cluster is congested.  Use `asyncio.wait_for()` to limit that.
         Concurrent calls send in the order in which they began.
         """
-        raw = to_bytes(data)
-        async with self._senders:
-            await self._send(raw, safe)
-
-    async def _send(self, raw: bytes, safe: bool) -> None:
-        joined = self._joined()
-        await self._turn()
-        pause = FIRST_PAUSE
-        while not (await _in_thread(lambda: joined._offer(raw, safe, time.monotonic()))
-                   if len(raw) > joined._atomic_bytes else joined._offer(raw, safe, None)):
-            if joined._wait_for_room(0):
-                self._stop_waiting(joined)
-                await asyncio.sleep(0)      # Let another task read the event.
-                continue
-            await asyncio.sleep(pause)
-            pause = min(2 * pause, LONGEST_PAUSE)
-        if joined._keep_up(len(raw)):
-            self._stop_waiting(joined)
+        raw, loop = to_bytes(data), asyncio.get_running_loop()
+        if not self._senders.take(loop):
+            await self._senders.wait(loop)
+        try:
+            joined = self._joined()
+            if self._must_yield():
+                await asyncio.sleep(0)
+            pause = FIRST_PAUSE
+            while not (await _in_thread(lambda: joined._offer(raw, safe, time.monotonic()))
+                       if len(raw) > joined._atomic_bytes else joined._offer(raw, safe, None)):
+                if joined._wait_for_room(0):
+                    self._stop_waiting()
+                    await asyncio.sleep(0)      # Let another task read the event.
+                    continue
+                await asyncio.sleep(pause)
+                pause = min(2 * pause, LONGEST_PAUSE)
+            if joined._keep_up(len(raw)):
+                self._stop_waiting()
+        finally:
+            self._senders.release(loop)
 
     async def leave(self) -> None:
         """Leave the group.  Iteration ends after the event that says so."""
-        async with self._senders:
+        loop = asyncio.get_running_loop()
+        if not self._senders.take(loop):
+            await self._senders.wait(loop)
+        try:
             await _in_thread(self._joined().leave)
+        finally:
+            self._senders.release(loop)
 
 
 class Group(BaseGroup[group.GroupEvent]):
@@ -297,6 +269,7 @@ class Replica(Generic[Result]):
     """
 
     _machine: Machine | None = None
+    _opener: Owner | None = None        # while open() waits for the directory
     _leaving: asyncio.Task[None] | None = None
 
     def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
@@ -308,28 +281,30 @@ class Replica(Generic[Result]):
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
                                 directory, version, digest, wait_if_lost)
-        self._turns = _Turns()      # of commands that wait for room
-        self._openers = _Turns()
+        self._turns = Turns()       # of commands that wait for room or for open()
+        self._takeover = threading.Lock()
 
     async def open(self) -> Self:
         """Start the replica.  `async with` does it, too."""
         start = functools.partial(Machine, self._name, self._program)
-        async with self._openers:
-            if self._machine is None:
-                if self._program.directory is None:
-                    machine = start()
-                else:       # It must be read, and the previous process may still have its lock.
-                    machine = await _in_thread(start, lambda unused: unused.leave(0))
-                self._machine = machine
-            self._attached()
+        await self._open_wait()
+        if self._machine is None and self._program.directory is None:
+            self._machine = start()
+        elif self._machine is None:
+            self._opener = Owner("replica", asyncio.get_running_loop())
+            try:        # The directory must be read, and the previous process may have its lock.
+                self._machine = await _in_thread(start, lambda unused: unused.leave(0))
+            finally:
+                self._opener = None
+        self._attached()
         return self
 
     async def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:
         """Hand over and leave.  See `corosync.Replica.close()`."""
-        async with self._openers:
-            if self._machine is None:
-                return ReplicaClosed.KEPT
-            machine = self._machine
+        await self._open_wait()
+        if self._machine is None:
+            return ReplicaClosed.KEPT
+        machine = self._machine
         if machine.owner.is_parent():
             machine.closed = True
             return machine.outcome
@@ -343,15 +318,18 @@ class Replica(Generic[Result]):
 
     async def wait_ready(self, timeout: float | None = None) -> ReplicaStatus:
         """Wait until this replica has the state and reaches a majority, and return its status."""
-        deadline = deadline_from(timeout)
+        deadline, standstill = deadline_from(timeout), Standstill()
+        await self._open_wait(deadline)
         while (status := self._attached().ready_status(time_left(deadline) == 0)) is None:
-            await self._pause(LONGEST_PAUSE)
+            await standstill.sleep(self._opened().owner, LONGEST_PAUSE)
         return status
 
     async def wait_closed(self) -> None:
         """Wait for `close()`, or raise `ReplicaStoppedError` when the replica stops for good."""
+        standstill = Standstill()
+        await self._open_wait()
         while self._attached().is_open():
-            await self._pause(WATCH_PAUSE)
+            await standstill.sleep(self._opened().owner, WATCH_PAUSE)
         await self.close()
 
     async def submit(self, data: Data, timeout: float | None = None) -> Result:
@@ -410,16 +388,19 @@ class Replica(Generic[Result]):
         machine = self._opened()
         owner = machine.owner
         if (owner.loop is None or owner.loop.is_closed()) and not owner.is_parent():
-            owner.loop, self._turns = asyncio.get_running_loop(), _Turns()
-            self._watch(machine)
+            with self._takeover:
+                if owner.loop is None or owner.loop.is_closed():
+                    owner.loop = asyncio.get_running_loop()
+                    self._watch(machine)
         return machine
 
-    async def _pause(self, seconds: float) -> None:
-        loop = asyncio.get_running_loop()
-        if self._opened().owner.obstacle(loop, polls=True):
-            await asyncio.sleep(ANSWER_TIME)    # Another thread may be about to run the loop.
-            self._attached().owner.check(loop, polls=True)
-        await asyncio.sleep(seconds)
+    async def _open_wait(self, deadline: float | None = None) -> None:
+        """Wait for an `open()` that has begun."""
+        standstill = Standstill()
+        while (opener := self._opener) is not None:
+            if time_left(deadline) == 0:
+                raise NotAppliedError(opener.what, CS_ERR_TRY_AGAIN, "it is still being opened")
+            await standstill.sleep(opener, LONGEST_PAUSE)
 
     def _watch(self, machine: Machine) -> None:
         if not machine.closed:
@@ -427,7 +408,8 @@ class Replica(Generic[Result]):
 
     def _unwatch(self, machine: Machine) -> None:
         machine.closed = True
-        asyncio.get_running_loop().remove_reader(machine.descriptor)
+        if (loop := machine.owner.loop) is not None:
+            call_in(loop, loop.remove_reader, machine.descriptor)
         machine.requests_abandon()
 
     def _leave_begin(self, machine: Machine, timeout: float) -> None:
@@ -451,23 +433,52 @@ class Replica(Generic[Result]):
                 machine.leave(0)
 
     async def _begin(self, command: bytes | None, timeout: float | None) -> asyncio.Future[Any]:
-        machine, loop, turns = self._attached(), asyncio.get_running_loop(), self._turns
-        machine.owner.check(loop)
+        loop, turns, deadline = asyncio.get_running_loop(), self._turns, deadline_from(timeout)
         future: asyncio.Future[Any] = loop.create_future()
-        deadline = deadline_from(timeout)
-        if not turns.waiting and machine.offer(command, time_left(deadline), future):
+        if self._opener is None and loop not in turns.busy and self._offer(command, deadline,
+                                                                           future):
             return future
-        if await turns.acquire(time_left(deadline)):
+        if turns.take(loop) or await turns.wait(loop, time_left(deadline)):
             try:
-                pause = FIRST_PAUSE
+                await self._open_wait(deadline)
+                pause, standstill = FIRST_PAUSE, Standstill()
                 while time_left(deadline) != 0:
-                    if machine.offer(command, time_left(deadline), future):
+                    if self._offer(command, deadline, future):
                         return future
-                    await asyncio.sleep(time_left(deadline, pause) or 0)
+                    await standstill.sleep(self._opened().owner, time_left(deadline, pause) or 0)
                     pause = min(2 * pause, LONGEST_PAUSE)
             finally:
-                turns.release()
-        raise machine.error(applied_nowhere=True, reason="too many are open")
+                turns.release(loop)
+        await self._open_wait(deadline)
+        raise self._opened().error(applied_nowhere=True, reason="too many are open")
+
+    def _offer(self, command: bytes | None, deadline: float | None,
+               future: asyncio.Future[Any]) -> bool:
+        machine, loop = self._opened(), future.get_loop()
+        if machine.owner.loop is loop:      # The library itself refuses a forked child.
+            return machine.offer(command, time_left(deadline), future)
+        self._attached().owner.check()
+        if not machine.offer(command, time_left(deadline), future):
+            return False
+        loop.call_later(ANSWER_TIME, self._guard, future, command is None, deadline, Standstill())
+        return True
+
+    def _guard(self, future: asyncio.Future[Any], is_barrier: bool, deadline: float | None,
+               standstill: Standstill) -> None:
+        """End a request of another loop if the replica's loop does not run, and so cannot."""
+        if future.done():
+            return
+        machine = self._attached()
+        owner = machine.owner
+        try:
+            standstill.check(owner, ANSWER_TIME, BadOperationError if is_barrier else StrandedError)
+            if time_left(deadline) == 0 and owner.loop is not None and not owner.loop.is_running():
+                raise machine.error(is_barrier, "the event loop of the replica does not run")
+        except CorosyncError as error:
+            future.set_exception(error)
+        else:
+            future.get_loop().call_later(ANSWER_TIME, self._guard, future, is_barrier, deadline,
+                                         standstill)
 
     def _dispatch(self, machine: Machine) -> None:
         """Run the callbacks.  A handler that ended the program in one would cost the state."""

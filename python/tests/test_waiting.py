@@ -24,6 +24,7 @@ import time
 import traceback
 import unittest
 from concurrent import futures
+from unittest import mock
 
 import corosync
 from corosync import BadHandleError, BadOperationError, aio
@@ -188,6 +189,17 @@ def mixed_futures(_name, when):
         expect(futures.TimeoutError, future.result, 0.5)
 
 
+@context({"all": futures.wait, "as_completed": lambda fs: list(futures.as_completed(fs)),
+          "exception": lambda fs: futures.wait(fs, None, futures.FIRST_EXCEPTION),
+          "first": lambda fs: futures.wait(fs[:1], None, futures.FIRST_COMPLETED)})
+def mixed_futures_that_cannot_end(_name, call):
+    replica = ready()
+    with futures.ThreadPoolExecutor(1) as pool, replica.reading():
+        mixed = [replica.begin(b"a"), pool.submit(time.sleep, 0.4), pool.submit(int)]
+        mixed[-1].cancel()
+        expect(BadOperationError, call, mixed)
+
+
 @context(WITH_END, ["reading", "apply", "changed", "done"])
 def inside(name, call, place):
     def run(here):
@@ -236,6 +248,7 @@ def handler_that_raises(_name, call):
 
 
 @context(AIO, ["closed", "idle", "running", "parent"])
+@mock.patch("corosync._loops.STANDSTILL_TIME", 0.25)
 def other_loop(name, call, first):
     loop = asyncio.new_event_loop()
     replica = loop.run_until_complete(start(aio.Replica).open())
@@ -244,12 +257,27 @@ def other_loop(name, call, first):
         loop.close()
     elif first == "running":
         threading.Thread(target=loop.run_forever).start()
+        asyncio.run_coroutine_threadsafe(asyncio.sleep(0), loop).result()
     if name == "wait_ready" and first == "idle":
         replica = loop.run_until_complete(aio.Replica(
             "contexts.alone", apply=len, snapshot=bytes, restore=len, replicas=2).open())
-    if name == "close" or first == "closed" or first == "running" and "wait" in name:
+    if name == "close" or first in ("closed", "running"):
         error = asyncio.TimeoutError if name == "wait_closed" else None
     (expect_in_child if first == "parent" else expect)(error, lambda: asyncio.run(call(replica)))
+
+
+@context({"submit": lambda r, timeout: r.submit(b"a", timeout), "barrier": aio.Replica.barrier})
+def other_loop_that_ends(name, call):
+    async def run():
+        asyncio.get_running_loop().call_later(0.3, loop.close)
+        await call(replica, None)
+
+    loop = asyncio.new_event_loop()
+    replica = loop.run_until_complete(start(aio.Replica).open())
+    error = corosync.OutcomeUnknownError if name == "submit" else corosync.NotAppliedError
+    with mock.patch("corosync._loops.STANDSTILL_TIME", 1000):
+        expect(error, asyncio.run, call(replica, 0.1))
+    asyncio.run(run())
 
 
 def source_make(module, kind):
@@ -294,13 +322,27 @@ def other_loop_with_source(_name, call, forks):
         async for _ in source:
             pass
 
+    async def run():
+        if name != "receive":
+            return await getattr(source, name)(*arguments)
+        if "Group" in kind and not forks:
+            sending = asyncio.create_task(source.send(b"a"))
+            async for event in source:
+                if isinstance(event, corosync.Message):
+                    break
+            await sending
+        await asyncio.wait_for(drain(), 0.5)
+
     kind, name, arguments = call
     loop = asyncio.new_event_loop()
     source = loop.run_until_complete(source_make(aio, kind).open())
-    loop.run_until_complete(asyncio.wait([loop.create_task(drain())], timeout=0.05))
-    error = BadHandleError if forks else BadOperationError if name == "receive" else None
+    draining = loop.create_task(drain())
+    loop.run_until_complete(asyncio.wait([draining], timeout=0.05))
+    error = BadHandleError if forks else asyncio.TimeoutError if name == "receive" else None
     (expect_in_child if forks else expect)(None if name == "close" else error,
-                                           lambda: asyncio.run(getattr(source, name)(*arguments)))
+                                           lambda: asyncio.run(run()))
+    if name == "close" and not forks:
+        loop.run_until_complete(draining)
 
 
 def main(names):
