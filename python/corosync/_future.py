@@ -7,7 +7,7 @@ for the replica, whose thread needs the lock, both hang.  If it raises, the lock
 
 `wait()` and `as_completed()` of `concurrent.futures` have no public interface to a future.  They
 need its `_condition`, `_state` and `_waiters`, and pass a waiter with `event`, `add_result()` and
-`add_exception()`.  test_compatible.py fails if a version of Python changes that.
+`add_exception()`.  test_unusual.py fails if a version of Python changes that.
 """
 
 from __future__ import annotations
@@ -108,13 +108,13 @@ class CommandFuture(Future[Result]):
             logging.getLogger("concurrent.futures").exception(
                 "exception calling callback for %r", self)
 
-    def __getattr__(self, name: str) -> Any:
-        """Provide the attributes that `wait()` and `as_completed()` of `concurrent.futures` use."""
-        if name in ("_condition", "_waiters"):
-            return _Adapter(self)
-        if name == "_state":
-            return "FINISHED" if _Adapter(self).seems_done() else "RUNNING"
-        raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
+    def _state_get(self) -> str:
+        views = self._views.get(threading.get_ident())
+        return "FINISHED" if (views[-1] if views else self._finished.is_set) else "RUNNING"
+
+    _state: Any = property(_state_get)
+    _condition: Any = property(lambda self: _Adapter(self))
+    _waiters: Any = _condition
 
 
 class _Adapter:
@@ -123,23 +123,22 @@ class _Adapter:
     `acquire()` excludes nobody.  It freezes the state that this thread sees until `release()`.
     """
 
+    __slots__ = ("_future",)
+
     def __init__(self, future: CommandFuture[Any]) -> None:
         self._future = future
-        self._views = future._views.setdefault(threading.get_ident(), [])
 
     def acquire(self) -> None:
-        self._views.append(self._future.done())
+        future = self._future
+        future._views.setdefault(threading.get_ident(), []).append(future._finished.is_set)
 
     def release(self, *_cause: object) -> None:
-        self._views.pop()
+        self._future._views[threading.get_ident()].pop()
 
     __enter__, __exit__ = acquire, release
 
-    def seems_done(self) -> bool:
-        return self._views[-1] if self._views else self._future.done()
-
     def append(self, waiter: Any) -> None:
-        if self.seems_done():
+        if self._future._state == "FINISHED":
             return
         if not isinstance(waiter.event, _Mailbox):
             waiter.event = _Mailbox()

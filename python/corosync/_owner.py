@@ -36,11 +36,11 @@ class Owner:
 
         One C call changes the lock and extends the list, so a signal handler sees both or neither.
         """
-        self._process = self._lock_process = os.getpid()
+        self.process = self._lock_process = os.getpid()
 
     def is_parent(self) -> bool:
         """Return whether the caller has inherited the object through a fork()."""
-        return os.getpid() != self._process
+        return os.getpid() != self.process
 
     def is_calling_back(self) -> bool:
         """Return whether the caller is a callback."""

@@ -189,6 +189,7 @@ class Inbox(Generic[Event]):
         self.events: deque[Event] = deque()
         self.failure: BaseException | None = None
         self._has_gap = False
+        self._process = os.getpid()
 
     def _fail(self, failure: BaseException) -> None:
         self.failure = failure
@@ -203,7 +204,7 @@ class Inbox(Generic[Event]):
             if self._has_gap:
                 raise NoDaemonError(what, CS_ERR_LIBRARY, "an exception has cost an event")
             # A handler that raised in the callback would cost its event.
-            code = without_signals(lambda: with_callbacks(dispatch, self._fail))
+            code = without_signals(lambda: with_callbacks(dispatch, self._fail, self._process))
             if self.failure is not None:
                 self._has_gap = len(self.events) < wanted   # Another thread took the signal.
                 failure, self.failure = self.failure, None
@@ -260,9 +261,10 @@ class Source(Connection, Generic[Event]):
         seconds, `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
         deadline, event = deadline_from(timeout), None
-        self._owner.lock_check(self._lock)
-        if not self._lock.acquire(timeout=lock_timeout(timeout)):
-            raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
+        if not self._lock.acquire(False):
+            self._owner.check()     # The holder does not exist in a forked child.
+            if not self._lock.acquire(timeout=lock_timeout(timeout)):
+                raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
         try:
             if self._is_taking:
                 raise BadOperationError(self._what, 20, "a signal handler cannot receive while the "

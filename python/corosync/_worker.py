@@ -51,12 +51,13 @@ def thread_start(function: Callable[[], object]) -> threading.Thread:
     return thread
 
 
-def with_callbacks(dispatch: Callable[[], Result], escaped: Callable[[BaseException], None]
-                   ) -> Result:
+def with_callbacks(dispatch: Callable[[], Result], escaped: Callable[[BaseException], object],
+                   process: int) -> Result:
     """Call a function of a C library that calls Python.
 
     A signal handler can raise an exception before a callback has reached its `try`.  ctypes would
     only print it, so `escaped` gets it.  Handlers run only in the main thread.
+    `process` is the caller's id, and saves a system call for each event.
     """
     def unraisable(event: Any) -> None:
         if "ctypes callback" in (event.err_msg or "") and os.getpid() == process:
@@ -66,7 +67,7 @@ def with_callbacks(dispatch: Callable[[], Result], escaped: Callable[[BaseExcept
 
     if threading.current_thread() is not threading.main_thread():
         return dispatch()
-    before, process = sys.unraisablehook, os.getpid()
+    before = sys.unraisablehook
     try:
         sys.unraisablehook = unraisable
         return dispatch()

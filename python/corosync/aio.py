@@ -110,23 +110,33 @@ class AsyncSource(Generic[Event]):
 
         Raises `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
-        loop = asyncio.get_running_loop()
+        must_wait = self._must_yield() or bool(self._receivers.busy)
+        if not must_wait and (event := self._take()) is not None:
+            return event
+        loop = asyncio.get_running_loop()       # Before Python 3.12 it makes a system call.
         if not self._receivers.take(loop):
             await self._receivers.wait(loop)
         try:
-            if self._must_yield():
-                await asyncio.sleep(0)
-            while True:
-                source = self._opened()
-                if len(self._receivers.busy) > 1 or self._senders.busy:
-                    source._owner.lock_check(source._lock)
-                with source._lock:
-                    event = source._take()
-                if event is not None:
-                    return event
-                await self._readable(loop, source.fileno())
+            await (asyncio.sleep(0) if must_wait else self._readable(loop))
+            while (event := self._take()) is None:
+                await self._readable(loop)
+            return event
         finally:
             self._receivers.release(loop)
+
+    def _take(self) -> Event | None:
+        source = self._opened()
+        held: list[bool] = []
+        try:        # A signal handler can raise after each call, but not inside extend().
+            held.extend(map(source._lock.acquire, (False,)))
+            if held[0]:
+                return source._take()
+        finally:
+            if held == [True]:
+                source._lock.release()
+        source._owner.check()       # The loop of another thread has the lock.
+        with source._lock:
+            return source._take()
 
     def _must_yield(self) -> bool:
         """Other tasks must run now and then, also when there is always something to do."""
@@ -138,10 +148,10 @@ class AsyncSource(Generic[Event]):
             raise BadHandleError("connection", 9, "it is not open")
         return self._source
 
-    async def _readable(self, loop: asyncio.AbstractEventLoop, descriptor: int) -> None:
+    async def _readable(self, loop: asyncio.AbstractEventLoop) -> None:
         """Wait until there may be an event."""
         future: asyncio.Future[None] = loop.create_future()
-        self._waiting[future] = descriptor
+        self._waiting[future] = descriptor = self._opened().fileno()
         try:
             self._opened()      # Another thread may have closed it without seeing this future.
             loop.add_reader(descriptor, self._wake, future)
@@ -198,13 +208,19 @@ class BaseGroup(AsyncSource[Event]):
         The call waits while the cluster is congested.  Use `asyncio.wait_for()` to limit that.
         Concurrent calls send in the order in which they began.
         """
-        raw, loop = to_bytes(data), asyncio.get_running_loop()
+        raw, joined = to_bytes(data), self._joined()
+        if (self._must_yield() or self._senders.busy or len(raw) > joined._atomic_bytes
+                or not joined._offer(raw, safe, None)):
+            await self._send_in_turn(joined, raw, safe)
+        if joined._keep_up(len(raw)):
+            self._stop_waiting()
+
+    async def _send_in_turn(self, joined: group.BaseGroup[Event], raw: bytes, safe: bool) -> None:
+        loop = asyncio.get_running_loop()
         if not self._senders.take(loop):
             await self._senders.wait(loop)
         try:
-            joined = self._joined()
-            if self._must_yield():
-                await asyncio.sleep(0)
+            await asyncio.sleep(0)
             pause = FIRST_PAUSE
             while not (await _in_thread(lambda: joined._offer(raw, safe, time.monotonic()))
                        if len(raw) > joined._atomic_bytes else joined._offer(raw, safe, None)):
@@ -214,8 +230,6 @@ class BaseGroup(AsyncSource[Event]):
                     continue
                 await asyncio.sleep(pause)
                 pause = min(2 * pause, LONGEST_PAUSE)
-            if joined._keep_up(len(raw)):
-                self._stop_waiting()
         finally:
             self._senders.release(loop)
 
@@ -293,7 +307,8 @@ class Replica(Generic[Result]):
         elif self._machine is None:
             self._opener = Owner("replica", asyncio.get_running_loop())
             try:        # The directory must be read, and the previous process may have its lock.
-                self._machine = await _in_thread(start, lambda unused: unused.leave(0))
+                machine: Machine = await _in_thread(start, lambda unused: unused.leave(0))
+                self._machine = machine
             finally:
                 self._opener = None
         self._attached()
@@ -489,7 +504,7 @@ class Replica(Generic[Result]):
             self._abort(machine)    # The replica must not go on without that command.
 
         with stop_deferred():
-            goes_on = with_callbacks(machine.dispatch, abort)
+            goes_on = with_callbacks(machine.dispatch, abort, machine.owner.process)
         if (not goes_on or machine.awaits_skip) and not machine.closed:
             asyncio.get_running_loop().remove_reader(machine.descriptor)
             if goes_on:

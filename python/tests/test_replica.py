@@ -392,6 +392,13 @@ class ReplicaTest(unittest.TestCase):
         self.assertIn("has stopped: a callback raised ValueError('damaged')",
                       self.transfer("fail")[1])
 
+    def test_first_snapshot_fails(self) -> None:
+        arguments = {**Text().arguments(), "snapshot": str}
+        directory = enter(self, tempfile.TemporaryDirectory())
+        with self.assertLogs("corosync"), self.assertRaises(ReplicaStoppedError):
+            with Replica(self.id(), **arguments, directory=directory) as replica:
+                replica.wait_ready(PATIENCE)
+
     def test_snapshot_fails(self) -> None:
         """The replica that has asked waits until the snapshot succeeds."""
         self.start().submit(b"kept", PATIENCE)

@@ -280,6 +280,29 @@ def other_loop_that_ends(name, call):
     asyncio.run(run())
 
 
+@context({"replica": lambda: start(aio.Replica), "group": lambda: source_make(aio, "Group")})
+def loops_in_threads(name, make):
+    async def use(first):
+        results = []
+        for size in range(first, first + 200):
+            if name == "replica":
+                results.append(await shared.submit(bytes(size)))
+            else:
+                await shared.send(bytes(size))
+                results.append(len((await shared.receive()).data))
+        return results
+
+    async def run():
+        async with shared:
+            if name == "group":
+                await shared.receive()
+            return await asyncio.gather(use(1), *(
+                asyncio.to_thread(asyncio.run, use(first), debug=True) for first in (201, 401)))
+
+    shared = make()
+    assert sorted(itertools.chain(*asyncio.run(run(), debug=True))) == list(range(1, 601))
+
+
 def source_make(module, kind):
     return getattr(module, kind)(*[f"{name}{os.getpid()}" for name in SOURCES[kind]])
 
