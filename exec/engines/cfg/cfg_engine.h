@@ -219,6 +219,7 @@ bool cfg_unsent_send(struct cfg *cfg);		/* false: some still wait */
 void cfg_unsent_drop(struct cfg *cfg);
 
 /* cfg_reload.c */
+void cfg_state_enter(struct cfg *cfg, enum cfg_reload_state state);
 void cfg_request_reload(struct cfg *cfg, struct cfg_client *client,
     const struct cs_request *request);
 void cfg_config_was_read(void *instance, const struct cs_config_file *file);
@@ -229,6 +230,12 @@ void cfg_switched_take(struct cfg *cfg);
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
 void cfg_reload_leave(struct cfg *cfg);
+
+/* cfg_look.c */
+void cfg_look_begin(struct cfg *cfg, enum cfg_purpose purpose);
+/* Is this a newer file that the daemon can use? */
+bool cfg_look_finds(struct cfg *cfg, const struct cs_config_file *file);
+bool cfg_is_kept_out(const struct cfg *cfg);
 void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
 void cfg_outdated_look(struct cfg *cfg);
 
@@ -238,6 +245,7 @@ bool cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_T
 /* cfg_key.c */
 /* Whether the list changes the secret key, and that is not possible with these members. */
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
+bool cfg_is_key_only(const struct cfg *cfg);		/* the present request */
 bool cfg_key_is_separable(const struct cfg *cfg);	/* from the rest of the file */
 bool cfg_key_accept(struct cfg *cfg);	/* false: the file's new key cannot be used */
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */

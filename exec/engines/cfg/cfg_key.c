@@ -36,6 +36,12 @@ cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 	return text.len > 0;
 }
 
+bool
+cfg_is_key_only(const struct cfg *cfg)
+{
+	return cfg->reload.purpose == CFG_FOR_KEY_ONLY;
+}
+
 /* A new cipher needs the whole file, because the database would still show the old one. */
 bool
 cfg_key_is_separable(const struct cfg *cfg)

@@ -15,17 +15,14 @@
  *	other member	IDLE -> READING -> VOTED -> IDLE
  *
  * If the file moves paths, PROBING comes before COLLECTING or VOTED (cfg_paths.c).
- * With a new secret key, SWITCHED comes before the end (cfg_key.c).  Only state_enter() changes the
- * state, and each state has at most one deadline.  A node has three reasons to read its file again:
+ * With a new secret key, SWITCHED comes before the end (cfg_key.c).  Only cfg_state_enter() changes
+ * the state, and each state has at most one deadline.  cfg_look.c begins reloads without a client.
  *
- *	late	  Tools copy the files and ask for one reload, which may come before the last copy.
- *		  A member goes between PAUSED and READING for some seconds before it votes.  If the
- *		  file of the asking node is late, a vote says so and ends the round.  That node
- *		  then waits in the same way, and asks again when its file has changed.
- *		  On Proxmox no client waits for its own node's file: pmxcfs writes the next file
- *		  only after its request has ended.  The node that made the last edit asks again.
- *	outdated  The others keep it out.  It is LOOKING until it has a newer file, and then asks.
- *	new key	  It hears frames with another key.  It is LOOKING whether its file has that key.
+ * Tools copy the files and ask for one reload, which may come before the last copy.  A member goes
+ * between PAUSED and READING for some seconds before it votes.  If the file of the asking node is
+ * late, a vote says so and ends the round.  That node then waits in the same way, and asks again
+ * when its file has changed.  On Proxmox no client waits for its own node's file: pmxcfs writes the
+ * next file only after its request has ended.  The node that made the last edit asks again.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -46,21 +43,14 @@
 #define LATE_NS		(5 * SEC_NS)	/* for a late file */
 #define SERIES_NS	(1 * SEC_NS)	/* between requests that share that wait */
 #define PAUSE_NS	(200 * MS_NS)	/* between two readings of it */
-#define LOOK_NS		(500 * MS_NS)	/* between two readings of an outdated file */
 #define REFUSED_NS	(10 * SEC_NS)	/* until frames with another key are a reason again */
 #define TOKEN_KEY	"totem.token"
 #define ERROR_KEY	"config.reload_error_message"
 
 /* --- steps that several states share --------------------------------------------------------- */
 
-static bool
-is_key_only(const struct cfg *cfg)
-{
-	return cfg->reload.purpose == CFG_FOR_KEY_ONLY;
-}
-
-static void
-state_enter(struct cfg *cfg, enum cfg_reload_state state)
+void
+cfg_state_enter(struct cfg *cfg, enum cfg_reload_state state)
 {
 	const bool reads = state == CFG_RELOAD_READING || state == CFG_RELOAD_LOOKING;
 
@@ -82,7 +72,7 @@ request_end(struct cfg *cfg, cs_error_t error, const char *why)
 	const int32_t status = (int32_t) error;
 	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
 
-	state_enter(cfg, CFG_RELOAD_IDLE);
+	cfg_state_enter(cfg, CFG_RELOAD_IDLE);
 	reload->caller = NULL;
 	free(reload->theirs);
 	reload->theirs = NULL;
@@ -107,7 +97,7 @@ vote_send(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 	uint8_t body[13];
 	struct buf_writer out = buf_writer(body, sizeof body);
 
-	state_enter(cfg, CFG_RELOAD_VOTED);
+	cfg_state_enter(cfg, CFG_RELOAD_VOTED);
 	/* The asking node has accepted its key before. */
 	if (why[0] == '\0' && cfg->reload.round.asker != cfg->ops->node_id(cfg->host)
 	    && !cfg_key_accept(cfg))
@@ -134,13 +124,13 @@ static void
 paths_decide(struct cfg *cfg, enum cfg_verdict verdict, const char *why)
 {
 	if (verdict == CFG_WAIT) {
-		state_enter(cfg, CFG_RELOAD_PROBING);
+		cfg_state_enter(cfg, CFG_RELOAD_PROBING);
 	} else if (verdict == CFG_REFUSE) {
 		vote_send(cfg, CFG_VOTE_UNREACHED, why);
 	} else if (cfg->reload.round.asker != cfg->ops->node_id(cfg->host)) {
 		vote_send(cfg, CFG_VOTE_NO, "");
 	} else {
-		state_enter(cfg, CFG_RELOAD_COLLECTING);
+		cfg_state_enter(cfg, CFG_RELOAD_COLLECTING);
 		vote_last(cfg);
 	}
 }
@@ -150,7 +140,8 @@ paths_begin(struct cfg *cfg, bool is_forced)
 {
 	char why[CFG_TEXT_MAX] = "";
 
-	paths_decide(cfg, is_key_only(cfg) ? CFG_APPLY : cfg_paths_begin(cfg, is_forced, why), why);
+	paths_decide(cfg, cfg_is_key_only(cfg) ? CFG_APPLY : cfg_paths_begin(cfg, is_forced, why),
+	    why);
 }
 
 /* This node cannot go on: it votes against the open round, or ends its own request. */
@@ -172,7 +163,7 @@ file_read(struct cfg *cfg)
 	int r = cfg->ops->config_read(cfg->host);
 
 	if (r == 0)
-		state_enter(cfg, CFG_RELOAD_READING);
+		cfg_state_enter(cfg, CFG_RELOAD_READING);
 	else
 		request_fail(cfg, cfg_error(r), r != -EBUSY ? strerror(-r)
 		    : "earlier attempts to read the configuration file still wait for it, or for "
@@ -196,7 +187,7 @@ file_await(struct cfg *cfg)
 	late->shared_ns = now_ns + SERIES_NS;
 	if (now_ns >= late->until_ns)
 		return false;
-	state_enter(cfg, CFG_RELOAD_PAUSED);
+	cfg_state_enter(cfg, CFG_RELOAD_PAUSED);
 	return true;
 }
 
@@ -233,49 +224,18 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 	request_end(cfg, CS_ERR_NOT_SUPPORTED, why);
 }
 
-static void
-look_begin(struct cfg *cfg, enum cfg_purpose purpose)
-{
-	if (cfg->reload.state != CFG_RELOAD_IDLE || !cfg_ring_runs(cfg)
-	    || cfg->ops->config_read(cfg->host) < 0)
-		return;
-	cfg_key_settle(cfg);		/* it may be overdue, and does nothing during the look */
-	state_enter(cfg, CFG_RELOAD_LOOKING);
-	cfg->reload.purpose = purpose;
-}
-
 /* A member may lack the file, and must not be asked all the time. */
 static void
 request_refuse(struct cfg *cfg, const char *why)
 {
-	const bool key_may_follow = !is_key_only(cfg) && cfg_key_is_separable(cfg);
+	const bool key_may_follow = !cfg_is_key_only(cfg) && cfg_key_is_separable(cfg);
 	const bool is_heard = cfg->reload.purpose == CFG_FOR_HEARD_KEY;
 
 	request_end(cfg, CS_ERR_INVALID_PARAM, why);
 	if (!key_may_follow)
 		cfg->reload.heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
 	else if (is_heard)
-		look_begin(cfg, CFG_FOR_KEY_ONLY);
-}
-
-void
-cfg_outdated_changed(void *instance, const struct cs_store_change *change)
-{
-	struct cfg *cfg = instance;
-
-	if (strcmp(change->key, CS_KEY_STRANGER) != 0)
-		cfg_timer_set(cfg, CFG_TIMER_OUTDATED,
-		    change->event == CS_STORE_DELETE ? CFG_NEVER : 0);
-	else if (cfg->ops->now_ns(cfg->host) >= cfg->reload.heard_from_ns)
-		look_begin(cfg, CFG_FOR_FILE);
-}
-
-void
-cfg_outdated_look(struct cfg *cfg)
-{
-	cfg_timer_set(cfg, CFG_TIMER_OUTDATED, LOOK_NS);
-	if (cfg->member_count == 1)
-		look_begin(cfg, CFG_FOR_FILE);
+		cfg_look_begin(cfg, CFG_FOR_KEY_ONLY);
 }
 
 void
@@ -294,35 +254,6 @@ cfg_reload_expire(struct cfg *cfg)
 }
 
 /* --- the file was read ----------------------------------------------------------------------- */
-
-static bool
-is_kept_out(const struct cfg *cfg)
-{
-	return cfg->due_ns[CFG_TIMER_OUTDATED] != 0 && cfg->member_count == 1;
-}
-
-/* Is this a newer file that the daemon can use? */
-static bool
-look_finds(struct cfg *cfg, const struct cs_config_file *file)
-{
-	const bool outdated = is_kept_out(cfg);
-	const uint64_t said = outdated && file->error < 0 ? hash_text(file->why) : 0;
-
-	if (said != 0 && said != cfg->reload.look_said)
-		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
-		    "cannot use its file: %s", file->why);
-	cfg->reload.look_said = said;
-	if (is_key_only(cfg))
-		return file->key_is_heard && cfg_key_is_separable(cfg);
-	if (file->error == 0 && file->key_is_heard) {
-		cfg->reload.purpose = CFG_FOR_HEARD_KEY;
-		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already encrypts as this node's "
-		    "file says, so the file is reloaded.");
-		return true;
-	}
-	return file->error == 0 && outdated && cfg_list_version(file->common)
-	    > cfg_list_version(cfg->ops->config_common(cfg->host));
-}
 
 /* A ring works with unlike token times.  Where it began with unlike files, a node that keeps its
  * time must not block a reload, which may be what brings quorum back. */
@@ -390,11 +321,11 @@ own_file_is_refused(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 
 	if (list == NULL)
 		return true;
-	if (is_key_only(cfg))
+	if (cfg_is_key_only(cfg))
 		return false;
 	return cfg_judge_new_id(used, list, cfg->ops->node_id(cfg->host), why)
 	    || cfg_key_is_refused(cfg, list, why)
-	    || (!is_kept_out(cfg) && cfg_witness_refuses(cfg, list, why));
+	    || (!cfg_is_kept_out(cfg) && cfg_witness_refuses(cfg, list, why));
 }
 
 static void
@@ -402,7 +333,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
 	const char *used = cfg->ops->config_common(cfg->host);
 	const uint32_t own_id = cfg->ops->node_id(cfg->host);
-	const char *failure = is_key_only(cfg) ? NULL : cfg_paths_failure(cfg);
+	const char *failure = cfg_is_key_only(cfg) ? NULL : cfg_paths_failure(cfg);
 	uint8_t body[8];
 	struct buf_writer out = buf_writer(body, sizeof body);
 	char *text;
@@ -420,7 +351,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 		request_refuse(cfg, failure);
 		return;
 	}
-	state_enter(cfg, CFG_RELOAD_ASKED);
+	cfg_state_enter(cfg, CFG_RELOAD_ASKED);
 	cfg->reload.leaves = cfg_list_lacks_node(list, own_id);
 	buf_put_u64(&out, ++cfg->reload.number);
 	text = cfg_list_ask(list, used, cfg->reload.is_forced);
@@ -447,7 +378,7 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	reload->list_hash = hash;
 	if (list == NULL) {
 		(void) snprintf(why, sizeof why, "%s", file->why);
-	} else if (is_key_only(cfg)) {
+	} else if (cfg_is_key_only(cfg)) {
 		cfg_list_key_only(file->keeps_cipher ? list : "", key_list);
 		list = key_list;
 	} else {
@@ -455,8 +386,8 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	}
 	if (reload->round.open)
 		file_vote(cfg, list, why);
-	else if (reload->state == CFG_RELOAD_LOOKING && !look_finds(cfg, file))
-		state_enter(cfg, CFG_RELOAD_IDLE);
+	else if (reload->state == CFG_RELOAD_LOOKING && !cfg_look_finds(cfg, file))
+		cfg_state_enter(cfg, CFG_RELOAD_IDLE);
 	else if (!late_holds(cfg, list))
 		file_ask(cfg, list, why);
 }
@@ -519,7 +450,7 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 static void
 switched_send(struct cfg *cfg)
 {
-	state_enter(cfg, CFG_RELOAD_SWITCHED);
+	cfg_state_enter(cfg, CFG_RELOAD_SWITCHED);
 	cfg->reload.switched_count = 0;
 	cfg->reload.heard_from_ns = 0;
 	cfg_send(cfg, CFG_MESSAGE_SWITCHED, "", 0, "");
@@ -541,7 +472,7 @@ key_apply(struct cfg *cfg)
 static void
 apply(struct cfg *cfg)
 {
-	if (is_key_only(cfg)) {
+	if (cfg_is_key_only(cfg)) {
 		key_apply(cfg);
 		return;
 	}

@@ -7,6 +7,7 @@ cfg_la_SOURCES += exec/engines/cfg/cfg_key.c exec/engines/cfg/cfg_patience.c
 cfg_la_SOURCES += exec/engines/cfg/cfg_list.c exec/engines/cfg/cfg_list.h
 cfg_la_SOURCES += exec/engines/cfg/cfg_judge.c
 cfg_la_SOURCES += exec/engines/cfg/cfg_paths.c exec/engines/cfg/cfg_remarks.c
+cfg_la_SOURCES += exec/engines/cfg/cfg_look.c
 cfg_la_SOURCES += exec/engines/cfg/cfg_reload.c exec/engines/cfg/cfg_witness.c
 cfg_la_SOURCES += exec/engines/cfg/cfg_round.c exec/engines/cfg/cfg_round.h
 cfg_la_LIBADD = libbase.la
