@@ -79,8 +79,7 @@ struct rules {
 	bool quorums;			/* a quorum elects; otherwise that takes a majority */
 	bool wishes;			/* a replica can leave, decline the lead, or have failed */
 	bool rivals;			/* lineages, swift restores, and turns for snapshots */
-	bool nodes;			/* weighted voters */
-	bool ancestors;			/* they yield to a restarted history without a majority */
+	bool nodes;			/* weighted voters, and the exception for ancestors */
 };
 enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_LINEAGE, EDITION_NEWEST };
 extern const struct rules editions[EDITION_NEWEST + 1];

@@ -102,7 +102,7 @@ descendant_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	if (!verdict->rules->ancestors || round->hello_count < core->member_count
+	if (!verdict->rules->nodes || round->hello_count < core->member_count
 	    || round_count(round, HELLO_CHOSEN) > 0)
 		return;
 	for (uint32_t i = 0; i < round->hello_count && verdict->source == NULL; i++) {

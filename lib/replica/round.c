@@ -26,7 +26,7 @@ const struct rules editions[] = {
 	[EDITION_LINEAGE] = { HELLO_MODERN | HELLO_LINEAGE, .quorums = true, .wishes = true,
 	    .rivals = true },
 	[EDITION_NEWEST] = { HELLO_MODERN | HELLO_LINEAGE | HELLO_NODES, .quorums = true,
-	    .wishes = true, .rivals = true, .nodes = true, .ancestors = true },
+	    .wishes = true, .rivals = true, .nodes = true },
 };
 
 const struct rules *

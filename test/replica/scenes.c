@@ -226,14 +226,6 @@ losses(void)
 }
 
 static void
-nodes_count(uint32_t node_count)
-{
-	EACH(node)
-		core_connected(&node->core, node->core.status.nodeid, node_count, true);
-	time_pass(50, true);
-}
-
-static void
 node_list(void)
 {
 	scene_begin("the node list", "");

@@ -120,6 +120,14 @@ meet(const char *group, bool whole)
 	time_pass(50, true);
 }
 
+void
+nodes_count(uint32_t node_count)
+{
+	EACH(node)
+		core_connected(&node->core, node->core.status.nodeid, node_count, true);
+	time_pass(50, true);
+}
+
 bool
 acknowledges(int index)
 {

@@ -32,6 +32,7 @@ void *state_copy(uint64_t state);
 void messages_send(struct node *node);
 void time_pass(unsigned int ms, bool with_jobs);
 void meet(const char *group, bool whole);
+void nodes_count(uint32_t node_count);
 bool acknowledges(int index);
 void scene_begin(const char *name, const char *starved);
 #endif

@@ -86,14 +86,6 @@ copies_confirmed(void)
 	check(differs(3) && acknowledges(0), "the majority stops it");
 }
 
-static void
-nodes_count(uint32_t node_count)
-{
-	EACH(node)
-		core_connected(&node->core, node->core.status.nodeid, node_count, true);
-	time_pass(50, true);
-}
-
 /* Replica 0 is restarted as the only node, and the cluster then grows again. */
 static void
 restart_alone(void)
