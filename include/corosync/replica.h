@@ -64,7 +64,7 @@ typedef enum {
 	REPLICA_CAUSE_DISK = 4,		/* its directory cannot be used */
 	/* With the next two the replica has left the others, and its requests end at their
 	 * timeouts, or within a lease.  Go on dispatching, so that the state can be saved. */
-	REPLICA_CAUSE_CONFLICT = 5,	/* it has commands that the history of the others lacks */
+	REPLICA_CAUSE_CONFLICT = 5,	/* it has commands or a state that the others lack */
 	REPLICA_CAUSE_VANISHED = 6	/* its directory was deleted, moved or covered */
 } replica_cause_t;
 

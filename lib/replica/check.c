@@ -5,7 +5,8 @@
  * Each replica sends a hash of its digest at that place, and judges only itself.
  *
  * A copy repeats the faults of its donor.  So its digest counts only after a check has confirmed
- * it.  Until then it travels in a note that older replicas ignore.
+ * it.  Until then it travels in a note that older replicas ignore.  Nor may a copy replace one
+ * side of a dispute, which may be the last correct state.
  */
 #include "lib/replica/parts.h"
 
@@ -31,6 +32,44 @@ check_fail(struct core *core, const char *what)
 	    core->settings.durable ? "Move its directory away, and start it again."
 	    : "Start it again.");
 	core->status.cause = REPLICA_CAUSE_DIFFERS;
+}
+
+static void
+state_keep(struct core *core)
+{
+	core_hold(core, REPLICA_CAUSE_CONFLICT, "The digests have differed, and the others may "
+	    "have copied a wrong state. Keep this replica, and run corosync-replicatool backup "
+	    "NAME FILE --node %u", core->status.nodeid);
+}
+
+/* Only better logs count, so that two replicas cannot each rely on the state of the other. */
+void
+check_begin(struct core *core, const struct verdict *verdict, const struct hello *own)
+{
+	const struct voters *voters = &election_base(verdict)->electorate.set[NEW];
+	uint32_t weight = 0;
+
+	for (uint32_t i = 0; i < core->round.hello_count; i++) {
+		const struct hello *hello = core->round.hello[i];
+
+		if (hello->id != own->id && hello_follows(hello, verdict->source)
+		    && hello_is_better(hello, own) && !hello_has(hello, HELLO_UNCONFIRMED))
+			weight += voters_weight_of(voters, hello->id);
+	}
+	core->check.majority_is_ahead = 2 * weight > voters_total(voters);
+	core->check.has_lost_vote |= hello_is_among(own, &core->electorate.set[NEW])
+	    && !hello_is_among(own, voters);
+}
+
+/* A majority of confirmed voters includes a correct one.  A restore is the operator's decision. */
+bool
+check_admits_snapshot(struct core *core)
+{
+	if (!core->is_undecided || !core->settings.digests || core->origin != core->view.origin
+	    || (core->check.majority_is_ahead && !core->check.has_lost_vote))
+		return true;
+	state_keep(core);
+	return false;
 }
 
 static bool
@@ -69,16 +108,23 @@ check_judge(struct core *core)
 	const bool all_agree = hash_count(voters, own) >= most(voters->count, core->member_count);
 
 	if (all_agree || hash_has_majority(voters, own, false)) {
-		core->disk.serial += core->is_unconfirmed;
+		core->disk.serial += core->is_unconfirmed || core->is_undecided;
+		core->is_undecided = core->check.has_lost_vote = false;
 		core->is_unconfirmed = core->check.disputed = false;
 		return;
 	}
 	for (uint32_t i = 0; i < voters->count; i++)
 		if (hash_has_majority(voters, voters->voter[i].hash, false)) {
-			check_fail(core, "the majority has another digest");
+			if (core->check.has_lost_vote)
+				state_keep(core);
+			else
+				check_fail(core, "the majority has another digest");
 			return;
 		}
-	core->check.disputed |= hash_is_opposed(voters, own);
+	if (hash_is_opposed(voters, own)) {
+		core->disk.serial += !core->is_undecided;
+		core->is_undecided = core->check.disputed = true;
+	}
 }
 
 /* A program that lags finishes its check, and misses the next ones. */

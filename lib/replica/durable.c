@@ -57,6 +57,7 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->knows_stored |= hello_has(&hello, HELLO_KNOWS_STORED);
 	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
 	core->is_unconfirmed = hello_has(&hello, HELLO_UNCONFIRMED);
+	core->is_undecided = hello_has(&hello, HELLO_UNDECIDED);
 	core->lineage = hello.lineage;
 	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);
 	/* Only a failure tells for certain where the last program stood. */

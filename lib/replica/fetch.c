@@ -67,6 +67,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 		    "had at position %" PRIu64 " of the history %016" PRIx64 ".", core->view.origin,
 		    core->commit, core->origin);
 		core->doubt = 0;
+		core->is_undecided = false;
 		memset(core->skips, 0, sizeof core->skips);
 		core->skipped = core->requests.spared = 0;
 	}
@@ -78,6 +79,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 	core->disk.state_serial = ++core->disk.serial;
 	core->commit = core->applied = core->restored = core->disk.taken = snapshot->index;
 	core->failed = 0;
+	core->check.has_lost_vote = false;
 	core->is_unconfirmed = !snapshot_is_first(&core->view, snapshot);
 	log_reset(&core->log, core->commit);
 	offer_forget(core);
@@ -94,6 +96,10 @@ fetch_finish(struct core *core)
 	if (!fetch_has_state(core) || fetch->fill.end < fetch->live.base
 	    || (fails && fetch->snapshot.index >= fetch->live.end))
 		return;
+	if (fetch->snapshot.data != NULL && !check_admits_snapshot(core)) {
+		fetch_free(core);
+		return;
+	}
 	if (fetch->unproven && core->origin == core->view.origin)
 		core_note(core, "The state at position %" PRIu64 " is too old for a comparison "
 		    "with the log of the others, and is replaced by theirs.", core->commit);

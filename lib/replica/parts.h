@@ -165,6 +165,9 @@ void skips_gather(struct core *core, const struct verdict *verdict);
 /* The last position that a program may have applied without a failure. */
 uint64_t skips_doubt(const struct core *core);
 void skips_tick(struct core *core);
+void check_begin(struct core *core, const struct verdict *verdict, const struct hello *own);
+/* False: the replica has stopped, because the snapshot might replace the last correct state. */
+bool check_admits_snapshot(struct core *core);
 void check_fail(struct core *core, const char *what);
 void check_deliver(struct core *core, uint64_t sender, const struct wire_note *note,
     uint64_t now_ns);

@@ -236,7 +236,8 @@ ready_explain(const struct core *core)
 		why.text = why_stalled;
 	else if (core->check.disputed)
 		why.text = "The replica is ready, but the digests differ, and none has a majority. "
-		    "Copies do not count. Back up a correct replica with --node, and restore that.";
+		    "Copies do not count. Stop the clients, back up a correct replica with --node, "
+		    "and restore that.";
 	else if (core->disk.compaction_error != 0)
 		why.text = "The replica is ready, but its directory cannot be compacted: $. It "
 		    "goes on until the disk is full.";

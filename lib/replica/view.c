@@ -364,6 +364,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	}
 	lineage_inherit(core, verdict);
 	rivals_note(core, verdict);
+	check_begin(core, verdict, &own);
 	health_begin(core, now_ns);
 	members_note(core, now_ns);
 	view->heirs_failed = heirs_have_failed(round, verdict);

@@ -67,7 +67,8 @@ enum {
 	HELLO_STAND_IN = 1 << 20,	/* its directory may be covered by a late volume */
 	HELLO_NODES = 1 << 21,		/* it knows weighted voters and ancestors */
 	HELLO_KNOWS_STORED = 1 << 22,	/* it is empty, and has heard of a state on disk */
-	HELLO_UNCONFIRMED = 1 << 23,	/* see check.c; it is read only from a directory */
+	HELLO_UNCONFIRMED = 1 << 23,	/* its state is a copy that no check has confirmed */
+	HELLO_UNDECIDED = 1 << 24,	/* see check.c; it is read only from a directory */
 };
 
 enum {

@@ -267,6 +267,12 @@ mutant 16 "a copy is confirmed without the absent voters" "one order" check \
 mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
 unset REPLICA_DISPUTE
+export REPLICA_ABSENCE=yes
+mutant 1 "a snapshot replaces one side of a dispute" "dispute" fetch \
+    '!check_admits_snapshot(core)' 'false'
+mutant 1 "a directory forgets a dispute" "dispute" durable \
+    'hello_has(&hello, HELLO_UNDECIDED)' 'false'
+unset REPLICA_ABSENCE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
 mutant 7 "a replica acknowledges before the sync" "$lost" durable \

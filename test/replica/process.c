@@ -472,6 +472,12 @@ process_observe(struct process *p)
 			close_observe(p);
 		return;
 	}
+	if (run.has_absences && !core->view.synced && NEW_OR_RELEASED(core->holds, false)) {
+		if (p->joined && EXCUSED("a replica keeps its side of a dispute"))
+			group_leave(p);
+		p->back_ns = NEVER;
+		return;
+	}
 	/* Only a first start that was interrupted, or a restart, leaves another history. */
 	trace(p, core->status.reason);
 	CHECKED("a replica that stops has applied no command");

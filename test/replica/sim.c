@@ -24,7 +24,8 @@
  * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Three of 13 seeds
  * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 2).  REPLICA_FEW_VOTERS ends a
  * seed with the hang that test/KNOWN-FAILURES.md lists.  One of 13 seeds ends with a dispute of
- * digests, or all with REPLICA_DISPUTE.
+ * digests, or all with REPLICA_DISPUTE.  In another one, or with REPLICA_ABSENCE, replicas fall
+ * behind during such a dispute.
  *
  * Every 101st seed has 8 to 32 replicas.  REPLICA_LARGE (yes or no) chooses for all seeds.  Events
  * reach some up to 128 ms late.  All must get a vote, and then send no more than the leases need.
@@ -271,7 +272,7 @@ run_finish(bool floods, enum trial trial)
 
 /* A minority may still be off after the last power failure. */
 static const char *
-dispute_run(void)
+dispute_run(void (*trial)(void))
 {
 	if (run.count < 3 || run.process_count != run.count || run.is_large || run.kind == WITH_OLD)
 		return NULL;
@@ -281,7 +282,7 @@ dispute_run(void)
 	if (!replicas_recover(REPAIR_STEPS) && run.failure == NULL)
 		return hang_name();
 	if (replicas_rest())
-		dispute_trial();
+		trial();
 	return run.failure;
 }
 
@@ -410,7 +411,9 @@ seed_run(uint64_t seed, bool tracing)
 	faults_end();
 	failure = run_finish(is_slow, trial);
 	if (failure == NULL && (seed % 13 == 3 || getenv("REPLICA_DISPUTE") != NULL))
-		failure = dispute_run();
+		failure = dispute_run(dispute_trial);
+	else if (failure == NULL && (seed % 13 == 4 || getenv("REPLICA_ABSENCE") != NULL))
+		failure = dispute_run(absence_trial);
 	EACH(p) {
 		if (p->alive)
 			process_end(p);

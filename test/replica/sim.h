@@ -101,6 +101,7 @@ struct run {
 	bool skips_late;		/* so that replicas come and go meanwhile */
 	size_t fact_count, arena_used, keep_bytes;
 	struct process *flawed;		/* it must stop because of its digest */
+	bool has_absences;		/* in a dispute; a replica that is behind may stop */
 	const char *failure;
 };
 
@@ -154,4 +155,5 @@ void deployment_trial(void);
 void thin_link_trial(void);
 void idle_hang_trial(void);
 void dispute_trial(void);
+void absence_trial(void);
 #endif

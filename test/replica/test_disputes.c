@@ -86,6 +86,57 @@ copies_confirmed(void)
 	check(differs(3) && acknowledges(0), "the majority stops it");
 }
 
+static bool
+keeps(int index, uint64_t state)
+{
+	return nodes[index].core.holds && nodes[index].state == state;
+}
+
+/* The others keep no entries, so the absent replica needs a snapshot. */
+static void
+absence(const char *others, const char *all)
+{
+	meet(others, false);
+	time_pass(CHECKS_MS, true);
+	(void) acknowledges(others[0] - '0');
+	meet(all, true);
+	time_pass(CHECKS_MS, true);
+}
+
+static void
+snapshots_replace(void)
+{
+	dispute_begin("a snapshot during a dispute", CHECKS_MS);
+	time_pass(CHECKS_MS, true);
+	absence("01", "013");
+	check(acknowledges(3), "it replaces a copy while both sides are present");
+	absence("03", "013");
+	check(keeps(1, 3) && acknowledges(0), "one side keeps its state, and the others go on");
+
+	dispute_begin("a snapshot after a dispute", CHECKS_MS);
+	nodes[0].state = nodes[3].state = nodes[1].state;
+	time_pass(CHECKS_MS, true);
+	meet("03", false);
+	meet("034", false);
+	absence("04", "014");
+	check(acknowledges(1), "it replaces the state");
+}
+
+/* Replicas 3 and 4 copy a flaw, and are confirmed because replica 1 has lost its slot. */
+static void
+copies_take_slots(const char *name, bool falls_behind)
+{
+	dispute_begin(name, falls_behind ? CHECKS_MS : 0);
+	nodes[3].state = nodes[0].state;
+	meet("034", false);
+	time_pass(CHECKS_MS, true);
+	if (falls_behind)
+		(void) acknowledges(0);
+	meet("0134", true);
+	time_pass(CHECKS_MS, true);
+	check(keeps(1, 1) && acknowledges(0), "it keeps its state, and the others go on");
+}
+
 /* Replica 0 is restarted as the only node, and the cluster then grows again. */
 static void
 restart_alone(void)
@@ -136,6 +187,9 @@ main(void)
 	copy_joins("an undetected dispute", 0);
 	restore_decides();
 	copies_confirmed();
+	snapshots_replace();
+	copies_take_slots("copies outvote a former voter", false);
+	copies_take_slots("copies offer a snapshot to a former voter", true);
 	ancestors_return("01");
 	ancestors_return("02");
 	ancestors_return("012");

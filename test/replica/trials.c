@@ -263,16 +263,13 @@ dispute_disturb(const struct process *keeper, struct process *copy)
 	}
 }
 
-/* Neither side has a majority without copies, so each stop fails the run.  The flaw spoils the
- * history, so this trial must follow the last check of that. */
-void
-dispute_trial(void)
+/* Neither side has a majority without copies, of which `first` becomes one.  The flaw spoils the
+ * history, so these trials must follow the last check of that. */
+static void
+dispute_begin(uint64_t first)
 {
-	const uint64_t first = below(run.count);
-
 	if (trial_begin("Half of the states get a flaw.", OFFER_NS) == NULL)
 		return;
-	CHECKED("copies decide no dispute of digests");
 	replica_empty(&processes[first]);
 	for (uint32_t i = 0; i < run.count / 2; i++)
 		processes[(first + 2 + i) % run.count].object.place |= FLAW;
@@ -282,6 +279,16 @@ dispute_trial(void)
 		digests_compare();
 	}
 	voters_await();
+}
+
+/* Each stop during the dispute fails the run. */
+void
+dispute_trial(void)
+{
+	const uint64_t first = below(run.count);
+
+	CHECKED("copies decide no dispute of digests");
+	dispute_begin(first);
 	dispute_disturb(&processes[(first + 1) % run.count], &processes[first]);
 	if (run.failure != NULL)
 		return;
@@ -298,4 +305,48 @@ dispute_trial(void)
 	for (int i = 0; i < REPAIR_STEPS && run.flawed != NULL; i++)
 		step();
 	expect(run.flawed == NULL, "dispute: a replica that differs from all others goes on");
+}
+
+static bool
+state_is_correct(const struct process *p)
+{
+	return p->alive && p->object.place != 0 && (p->object.place & FLAW) == 0;
+}
+
+/* The others go on meanwhile, so `p` may need a snapshot when it returns. */
+static void
+absence_run(struct process *p)
+{
+	run.has_absences = true;
+	run.load = 16;
+	node_isolate(p);
+	trial_wait(3 * LEASE_NS + below(SETTLE_NS), STEP_NS);
+	if (run.durable && state_is_correct(p) && below(2) == 0) {
+		power_fail(p);
+		p->disk.calls_left = 0;
+	}
+	network_split(1);
+	trial_wait(2 * SETTLE_NS, STEP_NS);
+	voters_await();
+}
+
+/* One replica after the other falls behind, until one stops in order to keep its state. */
+void
+absence_trial(void)
+{
+	bool holds = false;
+
+	CHECKED("no snapshot replaces the last correct state of a dispute");
+	dispute_begin(below(run.count));
+	for (int i = 0; i < DISPUTE_EVENTS && !holds && run.failure == NULL; i++) {
+		bool survives = false;
+
+		digests_compare();
+		absence_run(&processes[below(run.count)]);
+		EACH(p) {
+			holds |= p->core.holds;
+			survives |= state_is_correct(p);
+		}
+		expect(survives, "dispute: the last correct state is lost");
+	}
 }
