@@ -75,7 +75,7 @@ old_file_protect(const char *path, const struct backup *new)
 }
 
 /* The time in which other backups go first does not count.  A later piece of a snapshot that was
- * dropped has another serial number, or none. */
+ * dropped has another serial number, or none.  `error` is set if the replica cannot make one. */
 static struct operator_head
 piece_read(struct pace *pace, const struct member *donor, uint64_t position, uint64_t offset,
     struct iovec *data)
@@ -91,6 +91,8 @@ piece_read(struct pace *pace, const struct member *donor, uint64_t position, uin
 		error = piece_ask(pace, donor, &head, data);
 		if (offset > 0 && (error == CS_ERR_NOT_EXIST || error == CS_ERR_TRY_AGAIN))
 			return (struct operator_head) { 0 };
+		if (error == CS_ERR_FAILED_OPERATION)
+			return (struct operator_head) { .error = error };
 		if (error != CS_ERR_TRY_AGAIN) {
 			order_require(donor, error);
 			return head;
@@ -112,8 +114,8 @@ bytes_write(uint64_t sum, const void *data, size_t len, const char *path)
 	return backup_sum(sum, data, len);
 }
 
-/* Writes the file from its beginning.  False: the replica has dropped the snapshot meanwhile. */
-static bool
+/* Writes the file from its beginning.  CS_ERR_TRY_AGAIN: the replica has dropped the snapshot. */
+static cs_error_t
 state_save(const struct member *donor, struct backup *backup, const char *path)
 {
 	struct iovec data = { 0 };
@@ -124,6 +126,8 @@ state_save(const struct member *donor, struct backup *backup, const char *path)
 
 	pace_begin(&pace);
 	first = piece_read(&pace, donor, backup->words.position, 0, &data);
+	if (first.error != CS_OK)
+		return (cs_error_t) first.error;
 	if (fseek(stdout, 0, SEEK_SET) != 0 || ftruncate(STDOUT_FILENO, 0) != 0)
 		fail("Cannot write %s: %s.", path, strerror(errno));
 	backup->words.position = first.position;
@@ -133,14 +137,72 @@ state_save(const struct member *donor, struct backup *backup, const char *path)
 	sum = bytes_write(0, &head, sizeof head, path);
 	for (uint64_t offset = 0; offset < first.total; offset += data.iov_len) {
 		if (offset > 0 && piece_read(&pace, donor, 0, offset, &data).serial != first.serial)
-			return false;
+			return CS_ERR_TRY_AGAIN;
 		if (data.iov_len == 0 || data.iov_len > first.total - offset)
 			order_require(donor, CS_ERR_MESSAGE_ERROR);
 		sum = bytes_write(sum, data.iov_base, data.iov_len, path);
 	}
 	sum = htole64(sum);
 	(void) bytes_write(0, &sum, sizeof sum, path);
-	return true;
+	return CS_OK;
+}
+
+static cs_error_t
+donor_try(const struct member *donor, struct backup *backup, const char *path)
+{
+	for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+		const cs_error_t error = state_save(donor, backup, path);
+
+		if (error != CS_ERR_TRY_AGAIN)
+			return error;
+	}
+	fail("The replica has dropped its snapshot meanwhile. Try again.");
+}
+
+/* Returns the replica whose state is saved.  Without --node, any READY one can replace `first`. */
+static const struct member *
+donors_try(const struct group *group, const struct member *first, struct backup *backup,
+    const char *path)
+{
+	const struct member *donor = first;
+	cs_error_t error = donor_try(donor, backup, path);
+
+	MEMBERS_FOREACH(member, group) {
+		if (error == CS_OK || options.nodeid != 0)
+			break;
+		if (member == first || !member_is_ready(member)
+		    || member->says[REPORT_ORIGIN] != backup->words.origin)
+			continue;
+		fprintf(stderr, PROGRAM ": The snapshot has failed on node %" PRIu32 ". Trying "
+		    "node %" PRIu32 ".\n", donor->nodeid, member->nodeid);
+		donor = member;
+		error = donor_try(donor, backup, path);
+	}
+	order_require(donor, error);
+	return donor;
+}
+
+static void
+backup_warn(const struct group *group, const struct backup *backup)
+{
+	uint64_t position = backup->words.position;
+	const struct member *newest = NULL;
+
+	MEMBERS_FOREACH(member, group)
+		if (member->says[REPORT_ORIGIN] == backup->words.origin
+		    && (member->says[REPORT_HOLDS] != 0 || !member_has_ended(member))
+		    && backup_position(group, member) > position) {
+			newest = member;
+			position = backup_position(group, member);
+		}
+	if (newest != NULL)
+		fprintf(stderr, PROGRAM ": Warning: This backup may lack acknowledged commands. "
+		    "Save the later state at position %" PRIu64 " too, with --node %" PRIu32 ".\n",
+		    position, newest->nodeid);
+	if (group_highest(group, REPORT_DISPUTED) != 0)
+		fputs(PROGRAM ": Warning: The digests of the replicas differ, so this backup may "
+		    "have a wrong state. Save each replica with --node, and compare them.\n",
+		    stderr);
 }
 
 void
@@ -155,10 +217,9 @@ backup_run(struct group *group, const char *path)
 	backup.words.position = backup_position(group, donor);
 	old_file_protect(path, &backup);
 	output_begin(path, 0600);
-	for (int attempt = 1; !state_save(donor, &backup, path); attempt++)
-		if (attempt == ATTEMPTS_MAX)
-			fail("The replica has dropped its snapshot meanwhile. Try again.");
+	donor = donors_try(group, donor, &backup, path);
 	output_end();
+	backup_warn(group, &backup);
 	printf("Saved the state of node %" PRIu32 " at position %" PRIu64 ", with %" PRIu64
 	    " bytes.\n", donor->nodeid, backup.words.position, backup.words.bytes);
 }

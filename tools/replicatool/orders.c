@@ -269,11 +269,11 @@ forget_run(struct group *group, const char *unused)
 
 /* The chosen side may be too few to serve before its rivals return without their states. */
 static bool
-group_goes_on(const struct group *group, const struct member *asked)
+restart_has_ended(const struct group *group, const struct member *asked)
 {
 	MEMBERS_FOREACH(member, group)
 		if (member->id == asked->id && asked->says[REPORT_RIVALLED] != 0
-		    && member->says[REPORT_SETTLED] != 0)
+		    && member->says[REPORT_SETTLED] != 0 && majority_refusal(group) != NULL)
 			return true;
 	return group_ready_count(group) > 0;
 }
@@ -291,7 +291,12 @@ restart_run(struct group *group, const char *unused)
 	order_log(group, "a restart%s. Node %" PRIu32 " is at position %" PRIu64 ".",
 	    options.force ? " with --force" : "", survivor.nodeid, survivor.says[REPORT_LOGGED]);
 	order_require(&survivor, channel_ask(&survivor, &head, &(struct iovec) { 0 }));
-	group_await(group, group_goes_on, &survivor);
+	group_await(group, restart_has_ended, &survivor);
+	if (group_ready_count(group) == 0)
+		group_fail(group, "The history is chosen, but its replicas are no majority and do "
+		    "not serve yet. Keep them running. Save the state of each stopped replica with "
+		    "backup --node if you need it. Then end its program, move its directory away, "
+		    "and start it again. No further restart is needed.");
 	if (options.nodeid != 0 && survivor.says[REPORT_ORIGIN] != 0)
 		printf("The replicas go on with the history of node %" PRIu32 ".\n",
 		    options.nodeid);

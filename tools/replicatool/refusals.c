@@ -31,7 +31,7 @@ running_count(const struct group *group)
 }
 
 /* An order that waited for more replicas would strike when nobody expects it any more. */
-static const char *
+const char *
 majority_refusal(const struct group *group)
 {
 	const uint64_t needed = group_highest(group, REPORT_CONFIGURED) / 2 + 1;

@@ -121,6 +121,7 @@ void failed_run(struct group *group, const char *unused);
 void skip_run(struct group *group, const char *position_text);
 
 /* refusals.c: these return why the order is refused, or NULL. */
+const char *majority_refusal(const struct group *group);
 const char *backup_refusal(const struct group *group, const struct member *donor, bool chosen,
     bool force);
 const char *restart_refusal(const struct group *group, const struct member *survivor, bool chosen,
