@@ -415,10 +415,12 @@ core_output(struct core *core, uint8_t *buffer, uint64_t now_ns)
 
 /* --- time ---------------------------------------------------------------------------------- */
 
+/* In a dispute of digests, a replica that needs a snapshot may have to stop. */
 static void
 log_trim(struct core *core)
 {
 	const struct offer *offer = &core->offer;
+	const size_t bytes_min = core->is_undecided ? core->settings.dispute_keep_bytes : 0;
 	uint64_t end = least(core->applied - least(core->applying, core->applied),
 	    core->log.base + TRIM_COUNT_MAX);
 
@@ -429,7 +431,8 @@ log_trim(struct core *core)
 		end = least(end, offer->snapshot.index);
 	if (core->backlog.ahead > 0 && core->log.bytes < core->settings.log_bytes_max / 2)
 		end = least(end, core->backlog.passed);
-	while (core->log.base < end && (core->log.bytes > core->settings.keep_bytes
+	while (core->log.base < end && core->log.bytes >= bytes_min
+	    && (core->log.bytes > core->settings.keep_bytes
 	    || core->log.base < core->backlog.stale))
 		log_drop_first(&core->log);
 }

@@ -316,6 +316,7 @@ struct core_settings {
 	uint64_t lease_ns;
 	size_t piece_bytes;		/* of a transfer */
 	size_t keep_bytes;		/* of applied commands, for replicas that return */
+	size_t dispute_keep_bytes;	/* at least so many while `is_undecided` */
 	size_t log_bytes_max;
 	uint32_t version;
 	bool durable, digests, waits_if_lost;

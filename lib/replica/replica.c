@@ -138,6 +138,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.first_term = clock_read_ns(CLOCK_REALTIME) / MS_NS,
 		.lease_ns = (options->lease_ms != 0 ? options->lease_ms : LEASE_MS_DEFAULT) * MS_NS,
 		.piece_bytes = 256u << 10, .keep_bytes = 16u << 20, .log_bytes_max = 2u << 30,
+		.dispute_keep_bytes = 128u << 20,
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
 		.snapshot_resize = snapshot_resize, .snapshot_peek = snapshot_peek,
 		.version = options->version, .durable = options->directory != NULL,

@@ -260,17 +260,19 @@ unset REPLICA_SLOW
 export REPLICA_DISPUTE=yes
 mutant 3 "a copy decides a dispute" "one order" fetch \
     '!snapshot_is_first(&core->view, snapshot)' 'false'
-mutant 3 "a directory forgets that its state is unconfirmed" "one order" durable \
+mutant 4 "a directory forgets that its state is unconfirmed" "one order" durable \
     'hello_has(&hello, HELLO_UNCONFIRMED)' 'false'
-mutant 16 "a copy is confirmed without the absent voters" "one order" check \
+mutant 9 "a copy is confirmed without the absent voters" "one order" check \
     'most(voters->count, core->member_count)' 'core->member_count'
 mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
+mutant 1875 "a donor keeps no more entries during a dispute" "one order" core \
+    'core->is_undecided ? core->settings.dispute_keep_bytes : 0' '0'
 unset REPLICA_DISPUTE
 export REPLICA_ABSENCE=yes
-mutant 1 "a snapshot replaces one side of a dispute" "dispute" fetch \
+mutant 18 "a snapshot replaces one side of a dispute" "dispute" fetch \
     '!check_admits_snapshot(core)' 'false'
-mutant 1 "a directory forgets a dispute" "dispute" durable \
+mutant 27 "a directory forgets a dispute" "dispute" durable \
     'hello_has(&hello, HELLO_UNDECIDED)' 'false'
 unset REPLICA_ABSENCE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \

@@ -147,6 +147,7 @@ process_start(struct process *p)
 	    .snapshot_alloc = memory_take, .snapshot_free = memory_free };
 
 	NEW_OR_RELEASED(settings.waits_if_lost = run.waits_if_lost, (void) 0);
+	NEW_OR_RELEASED(settings.dispute_keep_bytes = 128u << 20, (void) 0);
 	core_init(&p->core, &settings);
 	p->old = old;
 	p->lacks_lineage = old || (run.kind == WITH_OLD && below(3) == 0);

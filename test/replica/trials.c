@@ -313,10 +313,12 @@ state_is_correct(const struct process *p)
 	return p->alive && p->object.place != 0 && (p->object.place & FLAW) == 0;
 }
 
-/* The others go on meanwhile, so `p` may need a snapshot when it returns. */
+/* The others go on and keep few entries, so `p` may need a snapshot when it returns. */
 static void
 absence_run(struct process *p)
 {
+	EACH(q)
+		q->core.settings.dispute_keep_bytes = run.keep_bytes;
 	run.has_absences = true;
 	run.load = 16;
 	node_isolate(p);
