@@ -118,7 +118,10 @@ has_stayed()
 		    online=true unclean=false
 }
 
-is_decided() { side_is_gone || has_stayed; }
+# The command has stopped Pacemaker and sbd on the victim, which is no longer in Pacemaker's status.
+was_removed() { [ "$step" = remove ] && was_stopped "$a" && [ ! -e "$(file "$a")" ]; }
+
+is_decided() { side_is_gone || has_stayed || was_removed; }
 
 # After a minute, the operator switches off the victims that have needed no fence.
 side_is_gone()
