@@ -216,7 +216,6 @@ void config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
  * limits for which users set that key, and at least the usual one. */
 uint64_t config_long_silence_ms(const struct config *config);
 struct totem_timing config_timing_in_use(const struct config *config, bool is_patient);
-uint64_t config_probation_limit_ns(const struct config *config);	/* 0: there is none */
 /* Lengthens that time if the quorum device needs it.  config_check_votes() calls this. */
 void config_timing_device(struct config *config, uint64_t timeout_ns, uint64_t sync_timeout_ns);
 bool config_is_on_proxmox(void);

@@ -19,7 +19,6 @@
 #define ANSWER_NS	(300 * MS_NS)	/* for the way from corosync-qnetd to the daemon */
 #define PROXMOX_MS_MAX	40000u	/* its locks last 120 s, its watchdog 60 s, and a round 10 s */
 #define PROXMOX_WAIT_MS	50000u	/* that its watchdog allows, which was fed a round earlier */
-#define PROXMOX_OUT_MS	35000u	/* that leaves time for a merge and one more round */
 
 static bool
 is_given(const struct config *config, const char *key)
@@ -142,12 +141,6 @@ config_long_silence_ms(const struct config *config)
 
 	return MAX(config->on_proxmox ? MIN(long_ms, PROXMOX_MS_MAX) : long_ms,
 	    config->survived_ms);
-}
-
-uint64_t
-config_probation_limit_ns(const struct config *config)
-{
-	return config->on_proxmox ? PROXMOX_OUT_MS * MS_NS : 0;
 }
 
 struct totem_timing

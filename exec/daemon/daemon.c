@@ -125,7 +125,9 @@ on_begin(void *host, uint32_t node_id)
 		daemon_engines_wait(d);
 		return r;
 	}
-	totem_probation_limit(shell_totem(d->shell), config_probation_limit_ns(&d->config));
+	/* An outdated pmxcfs would accept writes until that of a restarted node has reconnected. */
+	if (d->config.on_proxmox)
+		totem_refusals_keep(shell_totem(d->shell));
 	notify_status("waiting for the first ring");
 	d->config.node_id = node_id;
 	silences_file_own(config.totem.cluster_hash ^ node_id);

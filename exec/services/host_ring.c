@@ -195,15 +195,17 @@ is_news(const struct cs_quorum *before, const struct cs_quorum *now)
 
 /* Tells the ring which nodes could have quorum without the others. */
 static void
-votes_tell(struct totem *totem, const struct cs_quorum *quorum)
+votes_tell(const struct engines_config *config, const struct cs_quorum *quorum)
 {
+	struct totem *totem = config->totem;
 	const uint32_t expected_votes = quorum->contested_votes != 0 ? quorum->contested_votes
 	    : quorum->expected_votes;
 
 	totem_votes_set(totem, expected_votes, quorum->voter_id, quorum->voter_votes,
 	    quorum->voter_count);
 	totem_tie_set(totem, quorum->tie_node);
-	totem_probation_allow(totem, quorum->allows_probation);
+	/* The watchdog of Proxmox HA needs each moment in which its node could have quorum. */
+	totem_probation_allow(totem, quorum->allows_probation && !config->config->on_proxmox);
 }
 
 /* The name is copied, because the engine that owns the text may be unloaded later. */
@@ -223,7 +225,7 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		set->quorum.provider = set->quorum_provider;
 	}
 	if (!engines_have_no_ring(set) && set->quorum.voter_count <= CS_ENGINE_MEMBERS_MAX)
-		votes_tell(set->config.totem, &set->quorum);
+		votes_tell(&set->config, &set->quorum);
 	if (host->is_provider != (quorum->provider != NULL)) {
 		host->is_provider = !host->is_provider;
 		engines_spare_tell(set);

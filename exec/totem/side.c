@@ -260,9 +260,3 @@ totem_probation_allow(struct totem *t, bool is_allowed)
 {
 	t->stall.allows_probation = is_allowed;
 }
-
-void
-totem_probation_limit(struct totem *t, uint64_t limit_ns)
-{
-	t->stall.probation_limit_ns = limit_ns;
-}

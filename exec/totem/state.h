@@ -163,7 +163,6 @@ struct holders {
 
 struct probation {
 	bool has_failed;	/* this daemon has stalled our ring, which went on without it */
-	uint64_t failed_ns;	/* when it last did */
 	/* the first and the last of its answers from outside, since that failure or a gap; or 0 */
 	uint64_t stable_ns, answered_ns;
 	uint64_t length_ns;	/* for which it must keep answering; 0: it is not on probation */
@@ -419,7 +418,6 @@ struct stall {
 	uint64_t isolated_ns;		/* when the fault last may have been ours */
 	uint64_t served_ns;		/* the last rotation that delivered to the programs */
 	bool allows_probation;		/* the quorum provider does */
-	uint64_t probation_limit_ns;	/* after the failure; 0: there is none */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };
 
@@ -470,6 +468,7 @@ struct totem {
 	uint64_t newer_version, newer_until_ns;	/* this node is outdated until then */
 	uint32_t newer_node;		/* which has said so last */
 	uint64_t missed_version;	/* the highest with which a quorate ring has refused us */
+	bool keeps_refusals;
 	uint64_t ring_seq_max;		/* highest ring sequence that we heard of */
 	uint64_t ring_seq_reserved;	/* ring sequences up to this one may be used */
 	uint64_t ring_seq_asked;

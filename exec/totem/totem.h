@@ -555,8 +555,6 @@ void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_
 void totem_tie_set(struct totem *totem, uint32_t node_id);
 /* Sets whether a quorate ring may keep a flapping node out.  At first it may not. */
 void totem_probation_allow(struct totem *totem, bool is_allowed);
-/* Sets how long after its failure a node may be kept out.  At first it is 0, for no limit. */
-void totem_probation_limit(struct totem *totem, uint64_t limit_ns);
 /* Ends the probation of the nodes that answer now.  Returns true while one of them may be about to
  * join, which is at most 2 s.  May be called at any time. */
 bool totem_probation_end(struct totem *totem, uint64_t now_ns);
@@ -567,6 +565,8 @@ uint64_t totem_newer_version(const struct totem *totem);
 uint64_t totem_missed_version(const struct totem *totem);
 /* Forgets that version, unless this node is still refused.  May be called at any time. */
 void totem_outdated_override(struct totem *totem);
+/* From now on, a node that has always been alone stays alone while it remembers such a version. */
+void totem_refusals_keep(struct totem *totem);
 
 /* Returns until when that node takes part in no quorum without this one. */
 uint64_t totem_lease_ns(const struct totem *totem, uint32_t node_id);

@@ -104,6 +104,30 @@ START_TEST(refusal_ends_with_a_newer_member)
 }
 END_TEST
 
+/* Bit 0 and 1 choose the current nodes that restart, and bit 2 what ends the refusal. */
+START_TEST(kept_refusal_outlasts_the_quorum)
+{
+	struct sim *sim = refusal(TOTEM_QUORATE);
+
+	totem_refusals_keep(sim->host[0].totem);
+	file_use(sim, 0x6, 5, 0x7, TOTEM_INQUORATE);
+	sim->host[2].island = 0;
+	for (uint32_t host = 1; host < 3; host++)
+		if ((_i & (int) host) != 0)
+			restart(sim, host, 5);
+	sim_run_for(sim, REST_NS);
+	ck_assert(in_one_ring(sim, 0, 1) && in_one_ring(sim, 1, 2));
+	ck_assert_uint_eq(missed(sim), 5);
+	if ((_i & 4) != 0)
+		totem_outdated_override(sim->host[0].totem);
+	else
+		file_use(sim, 0x1, 5, 0x7, TOTEM_INQUORATE);
+	sim_run_for(sim, REST_NS);
+	ck_assert(in_one_ring(sim, 0, 3));
+	finish(sim);
+}
+END_TEST
+
 /* The member is back before a ring has formed without it. */
 START_TEST(refusal_ends_with_a_restarted_member)
 {
@@ -213,6 +237,7 @@ scenario_outdated(void)
 	tcase_add_test(tc, refusal_without_quorum_is_forgotten);
 	tcase_add_loop_test(tc, refusal_ends_with_its_version, 0, 7);
 	tcase_add_loop_test(tc, refusal_ends_with_a_newer_member, 0, 7);
+	tcase_add_loop_test(tc, kept_refusal_outlasts_the_quorum, 0, 8);
 	tcase_add_test(tc, refusal_ends_with_a_restarted_member);
 	tcase_add_test(tc, refusal_ends_with_the_refuser);
 	tcase_add_test(tc, highest_refusal_counts);

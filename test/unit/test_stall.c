@@ -231,24 +231,6 @@ START_TEST(queued_answer_is_no_return)
 }
 END_TEST
 
-START_TEST(limit_ends_each_probation)
-{
-	struct totem *t = degraded_is_excluded();
-	struct probation *p = &t->peer[DEGRADED].probation;
-
-	totem_probation_limit(t, 35 * SEC_NS);
-	p->failed_ns = t->now_ns;
-	p->length_ns = 20 * SEC_NS;
-	t->now_ns += 35 * SEC_NS - 1;
-	p->stable_ns = p->answered_ns = t->now_ns - (uint64_t) _i * SEC_NS;
-	ck_assert(probation_runs(t, DEGRADED));
-	t->now_ns++;
-	ck_assert(!probation_runs(t, DEGRADED));
-	totem_probation_limit(t, 0);
-	ck_assert(probation_runs(t, DEGRADED));
-}
-END_TEST
-
 START_TEST(reload_waits_two_seconds_for_a_merge)
 {
 	struct totem *t = degraded_is_excluded();
@@ -285,7 +267,6 @@ main(void)
 	tcase_add_test(tc, ring_that_went_on_outranks_ours);
 	tcase_add_test(tc, needed_node_leaves_quarantine);
 	tcase_add_test(tc, queued_answer_is_no_return);
-	tcase_add_loop_test(tc, limit_ends_each_probation, 0, 20);
 	tcase_add_test(tc, reload_waits_two_seconds_for_a_merge);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);

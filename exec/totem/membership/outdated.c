@@ -167,8 +167,9 @@ bool
 outdated_keeps_apart(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const bool started_outdated = t->missed_version != 0 && !t->had_company;
 
-	if (totem_newer_version(t) != 0)
+	if (totem_newer_version(t) != 0 || (started_outdated && t->keeps_refusals))
 		return true;
 	if (peer_is_member(t, slot))
 		return false;
@@ -225,6 +226,12 @@ totem_outdated_override(struct totem *t)
 {
 	if (totem_newer_version(t) == 0)
 		refusals_forget(t);
+}
+
+void
+totem_refusals_keep(struct totem *t)
+{
+	t->keeps_refusals = true;
 }
 
 /* --- probes and rings --- */

@@ -41,28 +41,8 @@ loss_note(struct totem *t, struct peer *peer)
 	    is_silent ? NEVER : t->stall.since_ns);
 	const bool has_just_joined = p->has_failed && failed_ns < p->answered_ns + RELAPSE_NS;
 
-	*p = (struct probation) { .has_failed = has_failed, .failed_ns = failed_ns,
+	*p = (struct probation) { .has_failed = has_failed,
 	    .length_ns = has_failed && has_just_joined ? length_ns(p, failed_ns) : 0 };
-}
-
-/* A watchdog may reset the node unless it gets quorum in time. */
-static bool
-is_overdue(const struct totem *t, const struct probation *p)
-{
-	const uint64_t limit_ns = t->stall.probation_limit_ns;
-
-	return limit_ns != 0 && t->now_ns >= p->failed_ns + limit_ns;
-}
-
-/* An overdue node gets one merge, so that it cannot stall the ring again and again. */
-static void
-failed_merge_note(const struct totem *t, struct probation *p)
-{
-	if (!p->has_failed)
-		*p = (struct probation) { .has_failed = true, .failed_ns = t->now_ns };
-	else if (is_overdue(t, p))
-		p->failed_ns = t->now_ns;
-	cs_assert(!is_overdue(t, p));
 }
 
 /* If our ring could not have quorum, the fault may have been ours. */
@@ -82,8 +62,8 @@ probation_on_install(struct totem *t)
 			peer->probation = (struct probation) { .has_failed = false };
 		else if (nodebits_has(&old->set, slot))
 			loss_note(t, peer);
-		else if (merge_has_failed)
-			failed_merge_note(t, &peer->probation);
+		else if (merge_has_failed && !peer->probation.has_failed)
+			peer->probation = (struct probation) { .has_failed = true };
 	}
 }
 
@@ -145,8 +125,6 @@ probation_runs(const struct totem *t, uint32_t slot)
 {
 	const struct probation *p = &t->peer[slot].probation;
 
-	if (is_overdue(t, p))
-		return false;
 	if (p->length_ns == 0)
 		return has_just_returned(p) && is_in_gap(t, p);
 	return is_in_gap(t, p) || t->now_ns < p->stable_ns + p->length_ns;

@@ -51,7 +51,6 @@ CALL(void, totem_standing, (struct totem *t, uint64_t version, enum totem_quorum
 CALL(void, totem_votes_set, (struct totem *t, uint32_t expected_votes, const uint32_t *node_ids,
     const uint32_t *votes, size_t count), (t, expected_votes, node_ids, votes, count))
 CALL(void, totem_probation_allow, (struct totem *t, bool is_allowed), (t, is_allowed))
-CALL(void, totem_probation_limit, (struct totem *t, uint64_t limit_ns), (t, limit_ns))
 CALL(bool, totem_probation_end, (struct totem *t, uint64_t now_ns), (t, now_ns))
 CALL(void, totem_tie_set, (struct totem *t, uint32_t node_id), (t, node_id))
 CALL(uint64_t, totem_newer_version, (const struct totem *t), (t))

@@ -66,13 +66,6 @@ totem_probation_allow(struct totem *totem, bool is_allowed)
 	(void) is_allowed;
 }
 
-static void
-totem_probation_limit(struct totem *totem, uint64_t limit_ns)
-{
-	(void) totem;
-	(void) limit_ns;
-}
-
 static bool
 totem_probation_end(struct totem *totem, uint64_t now_ns)
 {
