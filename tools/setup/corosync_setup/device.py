@@ -8,7 +8,7 @@ it.  So both commands demand that the running nodes have quorum without the devi
 from __future__ import annotations
 
 import re
-from typing import Callable
+from typing import Callable, Collection
 
 from . import Failure, network, probe, qdevice
 from . import options as kinds
@@ -144,6 +144,22 @@ def _qnetd_use(cluster: Cluster, qnetd: Qnetd, address: str, run: Run) -> dict[s
     return {"host": address, "port": port, "tls": "required" if authority else "off"}
 
 
+class DeviceLoad(Load):
+    """A new device raises the quorum at once, so a failed node must not delay its start."""
+
+    started: Collection[Host] = ()
+
+    def act(self, plan: Plan) -> None:
+        assert self in plan.confirmed
+        self.started = hosts = [host for number, host in plan.members(plan.state).items()
+                                if number in plan.in_use and not plan.in_use[number].has_device]
+        super().act(plan)
+        # In a rollback, the votes are needed until the old files have been reloaded.
+        plan.run.way_back[:0] = [(host, "device_service", ("stop",)) for host in hosts
+                                 if not plan.run.dry]
+        plan.run.do(f"start {qdevice.UNIT}", hosts, ("device_service", "restart"))
+
+
 def _apply(plan: Plan, load: Load) -> None:
     changes_show(plan.run, load.file.host.text, load.file.text)
     plan.do(load)
@@ -161,7 +177,8 @@ def add(options: Options, run: Run) -> str:
                           + options.line("restart"))
     plan = Plan(cluster, run)
     present, times = plan.present, _times(plan.present)
-    load = Load({number: _with(file, net, times) for number, file in cluster.numbered().items()})
+    load = DeviceLoad({number: _with(file, net, times)
+                       for number, file in cluster.numbered().items()})
     if _missing(cluster, running) and load.costs_quorum(present):
         raise Failure("The cluster would have no quorum until the device votes. First start "
                       f"{_missing(cluster, running)}, or use 'corosync-setup remove'.")
@@ -173,7 +190,7 @@ def add(options: Options, run: Run) -> str:
     net.update(_qnetd_use(cluster, qnetd, _address(cluster, qnetd, options.host[1]), run))
     load.files = _files(cluster, lambda file: _with(file, net, times))
     _apply(plan, load)
-    qdevice.start(run, hosts, running.values())
+    qdevice.start(run, hosts, [host for host in running.values() if host not in load.started])
     qdevice.votes_await(run, list(running.values()))
     return f"The quorum device on {qnetd.name} votes."
 
