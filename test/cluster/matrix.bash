@@ -334,6 +334,34 @@ disturb_unmanaged()
 		until_true 60 slowly status_has 1 current_dc present=true
 }
 
+group_runs() { status_has 1 resource id=second role=Started; }
+
+# A group of two more resources runs on n2.
+group_create()
+{
+	local agent='class="ocf" provider="pacemaker" type="Dummy"'
+	disturb_managed && in_machine 1 cibadmin --modify --scope configuration --xml-text "
+	    <configuration><resources><group id='both'>
+	    <primitive id='first' $agent/><primitive id='second' $agent/></group></resources>
+	    <constraints><rsc_location id='home' rsc='both' node='n2' score='9'/></constraints>
+	    </configuration>" && until_true 60 slowly group_runs
+}
+
+# The other nodes cannot take that group.
+disturb_cornered()
+{
+	group_create || return
+	in_machine 1 crm_attribute --node n1 --name maintenance --update true || return
+	((${#nodes[@]} == 2)) || in_machine 1 crm_attribute --node n3 --name standby --update true
+}
+
+# Its first resource cannot stop, because the second one is unmanaged.
+disturb_chained()
+{
+	group_create && in_machine 1 crm_resource --resource second --meta \
+	    --set-parameter is-managed --parameter-value false
+}
+
 # The cloned resource runs with diskless sbd.
 disturb_guarded()
 {

@@ -29,6 +29,7 @@ COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["star
             "names+stopped": ["start"], "older+stopped": ["stop", "start", "set-votes"],
             "older+closed": ["set-port"], "older+revoted": ["stop"],
             "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key"],
+            "cornered": ["restart-one", "key"], "chained": ["restart-one", "restart", "upgrade"],
             "unmanaged": ["restart-one", "remove", "key"],
             "unmanaged+stopped": ["start", "remove"], "unmanaged+absent": ["remove"]}
 # Neither init nor dissolve loads a file, and upgrade has the steps of restart.  So these commands

@@ -26,6 +26,8 @@ NO_MEMBER = Reason("a node that it needs is down", "member|cannot run on|not run
 LOST_EDIT = Reason("it cannot know which file is right", "--from")
 TAKEN = Reason("the node is in a cluster", "already")
 SECOND_COPY = Reason("Pacemaker forgets a resource that still runs", "second copy")
+NO_PLACE = Reason("no other node can take a resource", "would stop")
+BLOCKED_STOP = Reason("Pacemaker cannot stop a resource", "could not stop")
 
 # A command may refuse for these reasons, although the model sees no harm.
 FILES_DIFFER = Reason("the manual demands equal files", "differ")
@@ -160,6 +162,10 @@ class Cluster:
     def maintenance_check(self, node: int) -> None:
         if "maintained" in self.faults and node == DISTURBED:
             self.harms.add(SECOND_COPY)
+        if "cornered" in self.faults and node == DISTURBED:
+            self.harms.add(NO_PLACE)
+        if "chained" in self.faults and node == DISTURBED:
+            self.harms.add(BLOCKED_STOP)
 
     # The three steps.
 

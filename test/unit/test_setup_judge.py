@@ -28,7 +28,7 @@ from corosync_setup.agent import Agent, command  # noqa: E402
 from corosync_setup.commands import promises_s  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
 from corosync_setup.judge import (Machine, Picture, Rules, dangers, device_times_ms,  # noqa: E402
-                                  weigh)
+                                  triggered_by_leave, triggered_by_start, weigh)
 from corosync_setup.picture import rules_of, witnessed  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 from corosync_setup.step_join import Join  # noqa: E402
@@ -100,6 +100,22 @@ class Faults(unittest.TestCase):
             three = cluster(rules_of(file(3)), 15, fences=True, wait_ms=wait_ms)
             found = dangers(three.changed([2], sbd="absent", watchdog_s=0, manages=True))
             self.assertEqual([danger.kind for danger in found], expected)
+
+    def test_no_step_makes_pacemaker_exit(self):
+        """Each state of sbd has the watchdog that runs, and the one of the next start."""
+        states = [(10, 10), (10, 12), (10, 20), (10, 30), (0, 10), (0, 0)]
+        for own, other, wait_s in itertools.product(states, states[:1] + states[4:], (0, 25, 60)):
+            three = cluster(rules_of(file(3)), 10, fences=True, wait_ms=1000 * wait_s)
+            for number, (runs, starts) in (1, own), (2, other):
+                state = "absent" if not runs else "outdated" * (runs != starts)
+                three = three.changed([number], manages=True, sbd=state, watchdog_s=starts)
+            with self.subTest(own=own, other=other, wait_s=wait_s):
+                self.assertEqual(any(triggered_by_start(three, [1])),
+                                 wait_s > 0 and not 0 < 2 * own[1] <= wait_s)
+                self.assertEqual(any(triggered_by_leave(three, [1])),
+                                 wait_s > 0 and own[0] > other[0])
+                exempt = replace(three, has_watchdog_device=True)
+                self.assertFalse(any(triggered_by_leave(exempt, [1])))
 
     def test_a_disk_does_not_go_with_a_wait_for_the_watchdog(self):
         for wait_ms, expected in (0, []), (40000, ["sbd disk and wait"]):

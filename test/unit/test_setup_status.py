@@ -220,5 +220,12 @@ class Waits(unittest.TestCase):
                 host.Host("n1", None, Places("", ""), asks=False).call("look")
             self.assertIn("n1 has not answered within", self.said.call_args[0][0])
 
+    def test_a_large_request_keeps_the_agent_alive(self) -> None:
+        lines = [bytes(1 << 20) + b"\n", b"\n"]
+        with patch.object(sys, "stdin", MagicMock(buffer=io.BytesIO(b"".join(lines)))), \
+                patch("signal.alarm") as alarm:
+            self.assertEqual(list(agent._lines(MagicMock(silence_s=30))), lines)
+        self.assertEqual(alarm.call_args_list, [((30,),)] * 16)
+
 
 unittest.main()

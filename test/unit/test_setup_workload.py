@@ -63,6 +63,8 @@ class Machine:
 
     def call(self, request: str, *arguments: object) -> Any:
         self.send(request)
+        if request == "workload_forecast":
+            return self.case.forecast(*arguments)
         return self.answer()
 
 
@@ -112,6 +114,15 @@ class Pacemaker21(Case):
     def state(self, given: Any) -> Any:
         return {"resources": self.shaped(given)} if isinstance(given, str) else given
 
+    stopping = ""
+    moves = True
+
+    def forecast(self, names: list[str]) -> dict[str, str]:
+        """Everything moves to a third node, except for the resource that stops."""
+        text = re.sub(rf'(<resource id="{self.stopping}"[^>]* role=)"\w+"', r'\1"Stopped"',
+                      self.script[0]["resources"])
+        return {"status": text.replace(f'"{names[0]}"', '"n3"') if self.moves else text}
+
     def test_a_failure_halts_quickly(self) -> None:
         self.waits(2, HEALTHY, {0: FAILED}, "db ran on n1, n2, and runs on n2. It has failed on n1")
         hard = NOT_STARTED.replace('exitcode="1"', 'exitcode="5"')
@@ -159,16 +170,32 @@ class Pacemaker21(Case):
         self.assertRaises(Failure, workload.recovery_await, Run(False), self.members, True)
 
     def test_the_last_instance(self) -> None:
+        self.stopping = "db"
         self.assertRegex(self.verdict(FAILED, [2]), "^refuse: .*db runs only on n2.*failed on n1")
         below_threshold = FAILED.replace('fail-count="1000000"', 'fail-count="1"')
         self.assertRegex(self.verdict(below_threshold, [2]), "^warn: .*db runs only on n2")
+        self.stopping = "place"
         place = HEALTHY.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
         self.assertRegex(self.verdict(place, [1]), "^refuse: .*place runs only on n1")
         banned = BANNED.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
         for state in BANNED, banned:
             self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
+        maintained = re.sub('(name="n2"[^>]* maintenance=)"false"', r'\1"true"', HEALTHY)
+        self.assertRegex(self.verdict(maintained, [1]), "^refuse: .*place .*standby of n2")
+        self.assertRegex(self.verdict(HEALTHY, [1]), "^warn: .*place .* on no other node")
+        self.stopping = ""
         for state in HEALTHY, FAILED:
             self.assertEqual(self.verdict(state, [1]), "")
+
+    def test_a_resource_that_stays(self) -> None:
+        self.moves = False
+        self.assertRegex(self.verdict(HEALTHY, [1]), "^refuse: Pacemaker could not stop on n1")
+        unmanaged = HEALTHY.replace('managed="true"', 'managed="false"')
+        self.assertEqual(self.verdict(unmanaged, [1]), "")
+
+    def test_a_failed_forecast_only_warns(self) -> None:
+        with patch.object(self, "forecast", return_value={"error": "Why."}):
+            self.assertRegex(self.verdict(HEALTHY, [1]), "^warn: .*not checked.*Why")
 
     def test_a_clone_that_has_failed_elsewhere(self) -> None:
         state = pacemaker.status_parse.__wrapped__(self.shaped(HEALTHY))

@@ -46,6 +46,7 @@ name and no key is ever part of a command line of a shell.
     probe      name lookups, and the sockets of an agent
 
     workload   checks the services on top before a node leaves, and after it returns
+    scheduler  asks Pacemaker where the resources would run without a node
     resources  the status of Pacemaker's resources
     replicas   the status of replica groups
 

@@ -325,6 +325,18 @@ def reply_make(requests: Requests, line: bytes) -> bytes:
     return MARK + json.dumps(answer).encode() + b"\n"
 
 
+def _lines(agent: Agent) -> Iterator[bytes]:
+    """Each part of a long request shows that the command still runs."""
+    line = bytearray()
+    while part := sys.stdin.buffer.readline(1 << 16):
+        line += part
+        if part.endswith(b"\n"):
+            yield bytes(line)
+            line.clear()
+        else:
+            signal.alarm(agent.silence_s)
+
+
 def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent], Requests]]
           ) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -342,7 +354,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,
         "listen": probes.listen, "exchange": probes.exchange, "close": probes.close}
     requests = LazyRequests(own, (requests_make(agent) for requests_make in more))
-    for line in sys.stdin.buffer:
+    for line in _lines(agent):
         signal.alarm(0)
         sys.stdout.buffer.write(reply_make(requests, line))
         sys.stdout.buffer.flush()

@@ -263,6 +263,11 @@ def add(options: Options, run: Run) -> str:
                       ) from None
     witness.follow(plan, file, plan.hosts)
     if managers and not host.pacemaker:
+        guarded = [number for number, each in plan.present.machines.items() if each.starts_sbd]
+        if guarded and node.id not in guarded:
+            run.advice.append(f"The other nodes use sbd. Before Pacemaker starts on {host.name}, "
+                              "configure sbd there in the same way, and run there: systemctl "
+                              "enable sbd && systemctl stop corosync")
         run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
                           "to the fencing devices, and run there: systemctl enable --now pacemaker")
     return f"{host.name} is node {node.id} of the cluster."

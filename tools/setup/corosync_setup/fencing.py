@@ -51,6 +51,7 @@ class Fencing(NamedTuple):
     sbd: str = ""               # "absent", or "outdated" if its file or disk is newer than it
     failed: tuple[str, ...] = ()        # the programs that gave no readable answer
     missing: tuple[str, ...] = ()       # those that are not installed
+    has_watchdog_device: bool = False   # fence_watchdog is configured
 
     @property
     def lacks_fencing(self) -> bool:
@@ -162,7 +163,8 @@ def _with_status(facts: Fencing, text: str) -> Fencing:
 
     agents = [each.get("resource_agent", "") for each in status.iter("resource")]
     has_device = any(agent.startswith("stonith:") for agent in agents)
-    facts = facts._replace(lacks_device=bool(text) and not has_device)
+    facts = facts._replace(lacks_device=bool(text) and not has_device,
+                           has_watchdog_device="stonith:fence_watchdog" in agents)
     return facts._replace(standby=nodes("standby"), unclean=nodes("unclean"), has_resources=any(
         not each.get("resource_agent", "").startswith("stonith:")
         for each in status.iterfind(".//resource[@active='true']")))

@@ -164,11 +164,12 @@ class Host:
 
     def write(self, data: bytes) -> None:
         assert self.process.stdin
+        rest = memoryview(data)
         try:
             with self.sending:
-                while data:
+                while rest:
                     self._await([], [self.process.stdin])
-                    data = data[os.write(self.process.stdin.fileno(), data[:select.PIPE_BUF]):]
+                    rest = rest[os.write(self.process.stdin.fileno(), rest[:select.PIPE_BUF]):]
         except OSError:
             raise self._lost() from None
 

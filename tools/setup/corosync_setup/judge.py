@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass, field, replace
-from typing import Any, Iterable, Iterator, Mapping, NamedTuple
+from typing import Any, Collection, Iterable, Iterator, Mapping, NamedTuple
 
 from . import fallback
 from .fencing import DISK_UNKNOWN, SBD_USUAL_S
@@ -42,6 +42,10 @@ class Machine:
     sbd: str = ""               # as in Fencing
     unreached: frozenset[int] = frozenset()     # members that it reaches only through another one
 
+    @property
+    def starts_sbd(self) -> bool:
+        return bool(self.watchdog_s or self.disk_s)
+
 
 @dataclass(frozen=True)
 class Picture:
@@ -61,6 +65,7 @@ class Picture:
     renamed: tuple[str, ...] = ()   # the options of Pacemaker that have their new names
     votes: Mapping[int, int] = field(default_factory=dict)      # as printed; valid with `needed`
     forecast: Forecast = field(default_factory=Forecast, compare=False)
+    has_watchdog_device: bool = False   # it may exempt nodes from stonith-watchdog-timeout
     events: tuple[str, ...] = ()    # what has happened since the moment of the forecast
 
     @property
@@ -326,6 +331,42 @@ def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
             yield Danger("sbd absent", "A resource can run twice, because Pacemaker relies on sbd, "
                          f"which {each.name} lacks. Run: ssh {each.name} systemctl enable sbd && "
                          f"corosync-setup restart {each.name}", True)
+
+
+def _lacking_sbd(picture: Picture, numbers: Iterable[int]) -> list[Machine]:
+    """Pacemaker exits on these nodes when it next reads its options, and they are then fenced."""
+    needs_sbd = picture.wait_ms > 0 and not picture.has_watchdog_device
+    return [each for number in numbers
+            if needs_sbd and (each := picture.machines[number]).sbd == "absent"]
+
+
+def triggered_by_leave(before: Picture, numbers: Collection[int]) -> Iterator[Danger]:
+    """A dormant danger is refused although it is not new.  A node that has it may always leave."""
+    managers = {number for number in before.members if before.machines[number].manages}
+    leaving = managers.intersection(numbers)
+    if not leaving or _lacking_sbd(before, leaving):
+        return
+    for each in _lacking_sbd(before, sorted(managers)):
+        yield Danger("sbd absent", f"{each.name} lacks sbd, so it is fenced when "
+                     f"Pacemaker elects a new DC. First run: ssh {each.name} systemctl enable sbd "
+                     f"&& corosync-setup restart {each.name}")
+
+
+def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Danger]:
+    """The same for the start of Pacemaker and sbd.  A picture has the times of sbd's files."""
+    for each in _lacking_sbd(before, numbers):
+        if not each.starts_sbd:
+            yield Danger("sbd absent", f"Pacemaker would exit on {each.name}, because "
+                         "stonith-watchdog-timeout is set. Configure and enable sbd there first.")
+    machines = [before.machines[number] for number in numbers]
+    if any(0 < before.wait_ms < 1000 * each.watchdog_s for each in machines):
+        limit, wait = _wait_lines(before, before.watchdogs_s[-1])
+        yield Danger("watchdog fence", "Pacemaker would exit, because it waits less than "
+                     "SBD_WATCHDOG_TIMEOUT. First run: " + " && ".join([*limit, *wait]))
+    elif any(each.sbd == "outdated" for each in machines):
+        of_times = [*(_of_sbd(before) if before.watchdogs_s else ()), *_of_sbd_disk(before)]
+        yield from (each for each in of_times
+                    if not each.is_mild and each.kind != "sbd and two_node")
 
 
 def _of_pacemaker(picture: Picture) -> Iterator[Danger]:

@@ -49,10 +49,10 @@ def _has_ended() -> bool:
     return "Job=" in shown and ("ActiveState=failed" in shown or "ActiveState=inactive" in shown)
 
 
-def status_xml() -> str:
+def status_xml(**environment: str) -> str:
     """Runs on a host.  The fencing history would need an answer from the fencer."""
     done = command_within(STATUS_S, "crm_mon", "--output-as=xml", "--inactive",
-                          "--exclude=fencing")
+                          "--exclude=fencing", **environment)
     if done.returncode != 0:
         errors = re.findall(r"<error>(.*?)</error>", done.stdout, re.S)
         raise Failure(f"crm_mon failed: {' '.join(errors) or done.stderr.strip()}")

@@ -104,4 +104,5 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
                    any("proxmox" in each.answers for each in found.values()),
                    max((each.patience_ms() for each in found.values()), default=0),
                    limit_ms=shared.limit_ms, renamed=shared.renamed,
+                   has_watchdog_device=shared.has_watchdog_device,
                    votes=votes if any(votes.values()) else {}, forecast=forecast or Forecast())

@@ -137,6 +137,9 @@ class Resources:
                 name = failure.get("op_key", "").rpartition(f"_{failure.get('task')}_")[0]
                 self._find(name).failed.add(failure.get("node", ""))
 
+    def names_of(self, numbers: Collection[int]) -> set[str]:
+        return {self.names.get(str(number), "") for number in numbers}
+
     def is_online(self, number: int) -> bool:
         return self.names.get(str(number)) in self.online
 
@@ -161,7 +164,7 @@ class Resources:
 
     def second_copies(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
         """Pacemaker forgets what runs on a node that is removed, or that joins anew."""
-        for node in sorted(self.names.get(str(number), "") for number in numbers):
+        for node in sorted(self.names_of(numbers)):
             is_managed_elsewhere = node in self.maintained and not self.in_maintenance
             if kind == "restart" and is_managed_elsewhere:
                 remedy = "End the maintenance of that node first."
@@ -174,36 +177,51 @@ class Resources:
                 yield Danger(f"second copy {node}", f"{second_copy(left, node)} {remedy}")
 
     def leave_dangers(self, numbers: Collection[int]) -> Iterator[Danger]:
-        leaving = {self.names.get(str(number), "") for number in numbers}
+        leaving = self.names_of(numbers)
         for node in sorted(leaving):
             if obstacle := self.stop_obstacle(node):
                 yield Danger(f"failed stop {node}", obstacle)
             yield from (Danger("failed stop", text, True) for text in self.stop_suspects(node))
-        staying = self.online - self.standby - leaving
         for name, resource in self.all.items():
-            others = staying - resource.banned
+            others = self.online - self.standby - leaving - resource.banned
             must_move = bool(resource.running) and leaving.issuperset(resource.running)
             failed = resource.failed & others
             if failed and not must_move and not leaving.isdisjoint(resource.running):
                 yield Danger(f"failed instance {name}", f"The resource {name} has failed on "
                              f"{_listed(failed)}, so its other instances may not start again "
                              f"either. {CLEANUP}{name}", is_mild=True)
-            if not must_move:
+
+    def forecast_dangers(self, after: Resources, leaving: set[str]) -> Iterator[Danger]:
+        """Compares this status with the one that the scheduler predicts without these nodes."""
+        for name, old in self.all.items():
+            new = after._find(name)
+            if new.is_managed and (stuck := leaving.intersection(new.running)):
+                unmanaged = sorted({each for each, _ in self._unmanaged})
+                yield Danger(f"endless stop {name}", f"Pacemaker could not stop on "
+                             f"{_listed(stuck)}, because {name} has to wait for another resource."
+                             + f" End the maintenance of {', '.join(unmanaged)}." * bool(unmanaged))
+            # judge.py reports a cluster that has no node for any resource.
+            elif old.is_fence_device or self.online - leaving <= self.standby:
                 continue
-            where = f"The resource {name} runs only on {_listed(resource.running)}"
-            if not others:
-                is_service = resource.is_managed and not resource.is_fence_device
-                if is_service and staying:
-                    yield Danger(f"banned {name}", f"{where}, and will stop, because it is banned "
-                                 f"from {_listed(staying)}.", is_mild=True)
-                continue
-            # If another node could run a stopped instance of a clone, it would do so already.
-            has_stopped_instance = resource.configured > len(resource.running)
-            if failed == others or (failed and has_stopped_instance):
-                yield Danger(f"last instance {name}", f"{where}, and would stop, because it has "
-                             f"failed on {_listed(failed)}. {CLEANUP}{name}")
-            elif has_stopped_instance:
-                yield Danger(f"only instance {name}", f"{where}, so it may stop.", is_mild=True)
+            elif old.running and not new.running:
+                yield self._stop_danger(name, self.online - leaving - old.banned)
+            elif old.promoted and not new.promoted:
+                yield Danger(f"no promotion {name}", f"The resource {name} may be promoted on no "
+                             "node.", is_mild=True)
+
+    def _stop_danger(self, name: str, others: set[str]) -> Danger:
+        """Constraints are deliberate and lasting, so a stop that they cause is only a warning."""
+        resource = self.all[name]
+        text = f"The resource {name} runs only on {_listed(resource.running)}, and would stop"
+        if failed := resource.failed & others:
+            return Danger(f"last instance {name}", f"{text}, because it has failed on "
+                          f"{_listed(failed)}. {CLEANUP}{name}")
+        if paused := (self.maintained | self.standby) & others:
+            return Danger(f"last instance {name}", f"{text}. End the maintenance or standby of "
+                          f"{_listed(paused)} first.")
+        reason = (f"it is banned from {_listed(resource.banned)}" if not others
+                  else "Pacemaker would start it on no other node")
+        return Danger(f"only instance {name}", f"{text}, because {reason}.", is_mild=True)
 
     def unrecovered(self, before: Resources) -> dict[str, str]:
         """Describes each resource that has lost instances or roles.  It is free to move."""

@@ -10,7 +10,7 @@ from . import Failure, fallback_names, host_names, pacemaker, qdevice
 from .cluster import equal_check
 from .fencing import DISK_UNKNOWN
 from .host import Host, call_all
-from .judge import Danger, Picture
+from .judge import Danger, Picture, triggered_by_start
 from .paths import Network
 from .picture import rules_of
 from .run import names, say, until
@@ -67,7 +67,8 @@ class Join(Step):
 
     def _joined(self, before: Picture) -> Picture:
         """From now on, the times in the files of these nodes are in use."""
-        joined = before.changed(self.hosts, is_member=True)
+        guarded = [number for number in self.starting if before.machines[number].starts_sbd]
+        joined = before.changed(self.hosts, is_member=True).changed(guarded, sbd="")
         return joined.using(before.machines[min(self.starting)].rules) if self.starting else joined
 
     def pictures(self, before: Picture) -> list[Picture]:
@@ -156,7 +157,9 @@ class Join(Step):
                 self.heirs = Content.fetch(self.file.host, self.file.keys[WITNESS]).heirs
 
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
-        found = []
+        found = list(triggered_by_start(before, [
+            number for number in self.managers
+            if number in self.starting or not before.machines[number].manages]))
         for number, host in self.starting.items():
             if before.machines[number].disk_s == DISK_UNKNOWN:
                 found.append(Danger("sbd disk unknown", f"{host.name} cannot read the disk of sbd, "

@@ -8,7 +8,7 @@ from typing import Collection, Mapping
 from . import Failure, fallback, pacemaker, units, witness_state
 from .forecast import DEVICE, WITNESS
 from .host import Host, Unreachable
-from .judge import Danger, Picture
+from .judge import Danger, Picture, triggered_by_leave
 from .settings import Settings
 from .steps import Plan, Step
 
@@ -87,6 +87,7 @@ class Leave(Step):
         after = before.changed(self.hosts.keys() & before.machines.keys(), is_member=False)
         away = set(plan.present.members) - set(after.members)
         found = [*self._quorum_dangers(plan, before, after),
+                 *triggered_by_leave(before, self.hosts),
                  *plan.workload.leave_dangers(away, self.kind)]
         if resources := plan.workload.resources:
             found.extend(resources.second_copies(self.numbers, self.kind))

@@ -7,7 +7,7 @@ import subprocess
 import time
 from typing import Any, Callable, Collection, Mapping, NamedTuple
 
-from . import Failure, pacemaker, replicas
+from . import Failure, pacemaker, replicas, scheduler
 from .agent import Agent, Requests
 from .host import Host, call_all
 from .judge import Danger
@@ -44,7 +44,8 @@ def _survey(has_pacemaker: bool) -> dict[str, Any]:
 
 
 def requests(agent: Agent) -> Requests:
-    return {"workload": _survey, "workload_ends_with_daemon": replicas.ends_with_daemon}
+    return {"workload": _survey, "workload_ends_with_daemon": replicas.ends_with_daemon,
+            "workload_forecast": scheduler.forecast}
 
 
 def _names(members: Mapping[int, Host]) -> dict[int, str]:
@@ -90,9 +91,10 @@ class Workload:
         self.observed_at = time.monotonic()
         self.groups: dict[str, Group] = _groups(self.members, answers)
         # A Pacemaker that has not joined yet knows of no running resource.
-        views = sorted((pacemaker.status_parse(each["resources"]) for each in answers
-                        if "resources" in each), key=lambda each: len(each.online))
-        self.resources: Resources | None = views[-1] if views else None
+        views = {host: pacemaker.status_parse(each["resources"])
+                 for host, each in zip(self.members.values(), answers) if "resources" in each}
+        self.observer = max(reversed(views), key=lambda host: len(views[host].online), default=None)
+        self.resources: Resources | None = views[self.observer] if self.observer else None
         self.unchecked: list[Danger] = []
         for key, what, is_known in (
                 ("resources", "Pacemaker's resources", self.resources is not None),
@@ -101,6 +103,17 @@ class Workload:
             if errors and not is_known:
                 self.unchecked.append(Danger(
                     f"unchecked {key}", f"{what} were not checked: {errors[0]}", is_mild=True))
+
+    def _scheduler_dangers(self, now: Resources, leaving: Collection[int]) -> list[Danger]:
+        names = now.online & now.names_of(leaving)
+        is_in_use = any(each.running for each in now.all.values())
+        if not (names and is_in_use and self.observer):
+            return []
+        answer = self.observer.call("workload_forecast", sorted(names))
+        if "error" in answer:
+            return [Danger("unchecked placement", "It was not checked where the resources would "
+                           f"run: {answer['error']}", is_mild=True)]
+        return list(now.forecast_dangers(pacemaker.status_parse(answer["status"]), names))
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
         """Returns the new dangers if these nodes are away at the same time."""
@@ -111,6 +124,7 @@ class Workload:
         found = list(self.unchecked)
         if self.resources:
             found += self.resources.leave_dangers(leaving)
+            found += self._scheduler_dangers(self.resources, leaving)
         for group in self.groups.values():
             copies = group.last_copies(leaving)
             if copies and all(self.members[node].call("workload_ends_with_daemon", pid)
@@ -161,7 +175,7 @@ class Workload:
         for name, text in missing.items():
             if not now.all[name].running:
                 say(f"Warning: {text}")
-        self.resources = now
+        self.resources, self.observer = now, coordinator
         if is_whole:
             self.expected_resources = now
         return Delay(0, [])
