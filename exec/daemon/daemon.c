@@ -127,7 +127,7 @@ on_begin(void *host, uint32_t node_id)
 	}
 	/* An outdated pmxcfs would accept writes until that of a restarted node has reconnected. */
 	if (d->config.on_proxmox)
-		totem_refusals_keep(shell_totem(d->shell));
+		totem_strict_start_set(shell_totem(d->shell));
 	notify_status("waiting for the first ring");
 	d->config.node_id = node_id;
 	silences_file_own(config.totem.cluster_hash ^ node_id);

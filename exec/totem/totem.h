@@ -565,8 +565,9 @@ uint64_t totem_newer_version(const struct totem *totem);
 uint64_t totem_missed_version(const struct totem *totem);
 /* Forgets that version, unless this node is still refused.  May be called at any time. */
 void totem_outdated_override(struct totem *totem);
-/* From now on, a node that has always been alone stays alone while it remembers such a version. */
-void totem_refusals_keep(struct totem *totem);
+/* Until it has had company or quorum, this node remembers any newer version that it hears of, and
+ * stays alone while it does. */
+void totem_strict_start_set(struct totem *totem);
 
 /* Returns until when that node takes part in no quorum without this one. */
 uint64_t totem_lease_ns(const struct totem *totem, uint32_t node_id);

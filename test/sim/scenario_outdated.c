@@ -104,12 +104,12 @@ START_TEST(refusal_ends_with_a_newer_member)
 }
 END_TEST
 
-/* Bit 0 and 1 choose the current nodes that restart, and bit 2 what ends the refusal. */
-START_TEST(kept_refusal_outlasts_the_quorum)
+/* Bits 0 and 1 choose the current nodes that restart, and bit 2 whether they ever had quorum. */
+START_TEST(strict_start_waits_for_the_file)
 {
-	struct sim *sim = refusal(TOTEM_QUORATE);
+	struct sim *sim = refusal((_i & 4) != 0 ? TOTEM_QUORATE : TOTEM_NO_PROVIDER);
 
-	totem_refusals_keep(sim->host[0].totem);
+	totem_strict_start_set(sim->host[0].totem);
 	file_use(sim, 0x6, 5, 0x7, TOTEM_INQUORATE);
 	sim->host[2].island = 0;
 	for (uint32_t host = 1; host < 3; host++)
@@ -118,10 +118,7 @@ START_TEST(kept_refusal_outlasts_the_quorum)
 	sim_run_for(sim, REST_NS);
 	ck_assert(in_one_ring(sim, 0, 1) && in_one_ring(sim, 1, 2));
 	ck_assert_uint_eq(missed(sim), 5);
-	if ((_i & 4) != 0)
-		totem_outdated_override(sim->host[0].totem);
-	else
-		file_use(sim, 0x1, 5, 0x7, TOTEM_INQUORATE);
+	file_use(sim, 0x1, 5, 0x7, TOTEM_INQUORATE);
 	sim_run_for(sim, REST_NS);
 	ck_assert(in_one_ring(sim, 0, 3));
 	finish(sim);
@@ -237,7 +234,7 @@ scenario_outdated(void)
 	tcase_add_test(tc, refusal_without_quorum_is_forgotten);
 	tcase_add_loop_test(tc, refusal_ends_with_its_version, 0, 7);
 	tcase_add_loop_test(tc, refusal_ends_with_a_newer_member, 0, 7);
-	tcase_add_loop_test(tc, kept_refusal_outlasts_the_quorum, 0, 8);
+	tcase_add_loop_test(tc, strict_start_waits_for_the_file, 0, 8);
 	tcase_add_test(tc, refusal_ends_with_a_restarted_member);
 	tcase_add_test(tc, refusal_ends_with_the_refuser);
 	tcase_add_test(tc, highest_refusal_counts);

@@ -24,7 +24,7 @@ from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import fallback  # noqa: E402
+from corosync_setup import agent, fallback  # noqa: E402
 from corosync_setup import Places, census, delays, fencing, findings, host, probe  # noqa: E402
 from corosync_setup import settings, status, survey, verdict, witness_advice  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
@@ -222,9 +222,9 @@ class Waits(unittest.TestCase):
 
     def test_a_large_request_keeps_the_agent_alive(self) -> None:
         lines = [bytes(1 << 20) + b"\n", b"\n"]
-        with patch.object(sys, "stdin", MagicMock(buffer=io.BytesIO(b"".join(lines)))), \
+        with patch.object(sys, "stdin", Mock(buffer=io.BytesIO(b"".join(lines)))), \
                 patch("signal.alarm") as alarm:
-            self.assertEqual(list(agent._lines(MagicMock(silence_s=30))), lines)
+            self.assertEqual(list(agent._lines(Mock(silence_s=30))), lines)
         self.assertEqual(alarm.call_args_list, [((30,),)] * 16)
 
 

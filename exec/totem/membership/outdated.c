@@ -145,6 +145,13 @@ would_displace(const struct totem *t, const struct peer *peer)
 	return peer->weight >= WEIGHT_QUORATE || peer->version > t->peer[SELF].version;
 }
 
+/* Until its first ring with others, such a node takes each newer version for a lasting refusal. */
+static bool
+is_strict(const struct totem *t)
+{
+	return t->has_strict_start && !t->had_company;
+}
+
 /* The version with which this probe refuses us.  One that is not above ours means nothing. */
 static uint64_t
 refusing_version(const struct totem *t, uint32_t slot, const struct wire_probe *probe)
@@ -153,6 +160,8 @@ refusing_version(const struct totem *t, uint32_t slot, const struct wire_probe *
 	const bool lacks_its_peer = peer->row.hears_unknown || peer->row.ring_unknown;
 	const bool is_in_the_way = t->quorum == TOTEM_INQUORATE && was_mate(peer) && lacks_its_peer;
 
+	if (is_strict(t))
+		return probe->version;
 	if (is_in_the_way && probe->newer_version != 0)
 		return probe->newer_version;
 	if (peer_is_member(t, slot) || !obeys(t, peer))
@@ -167,9 +176,9 @@ bool
 outdated_keeps_apart(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const bool started_outdated = t->missed_version != 0 && !t->had_company;
+	const bool started_outdated = is_strict(t) && t->missed_version != 0;
 
-	if (totem_newer_version(t) != 0 || (started_outdated && t->keeps_refusals))
+	if (totem_newer_version(t) != 0 || started_outdated)
 		return true;
 	if (peer_is_member(t, slot))
 		return false;
@@ -229,9 +238,9 @@ totem_outdated_override(struct totem *t)
 }
 
 void
-totem_refusals_keep(struct totem *t)
+totem_strict_start_set(struct totem *t)
 {
-	t->keeps_refusals = true;
+	t->has_strict_start = true;
 }
 
 /* --- probes and rings --- */
@@ -283,7 +292,7 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 		t->newer_version = newer;
 		t->newer_node = peer->node_id;
 		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
-		if (peer->weight >= WEIGHT_QUORATE)
+		if (peer->weight >= WEIGHT_QUORATE || is_strict(t))
 			refusal_remember(t, peer, newer);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
 		return true;
