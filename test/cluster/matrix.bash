@@ -352,14 +352,16 @@ disturb_cornered()
 {
 	group_create || return
 	in_machine 1 crm_attribute --node n1 --name maintenance --update true || return
-	((${#nodes[@]} == 2)) || in_machine 1 crm_attribute --node n3 --name standby --update true
+	((${#nodes[@]} > 2)) || return 0
+	in_machine 1 crm_attribute --node n3 --name standby --update true &&
+		until_true 60 slowly instances_are 2
 }
 
 # Its first resource cannot stop, because the second one is unmanaged.
 disturb_chained()
 {
 	group_create && in_machine 1 crm_resource --resource second --meta \
-	    --set-parameter is-managed --parameter-value false
+	    --set-parameter is-managed --parameter-value false > /dev/null
 }
 
 # The cloned resource runs with diskless sbd.
