@@ -60,6 +60,34 @@ choice_refusal(const struct group *group, const struct member *named)
 	return NULL;
 }
 
+static bool
+is_ahead_of_the_rest(const struct group *group, const struct member *holder)
+{
+	bool has_fellow = false;
+
+	MEMBERS_FOREACH(member, group) {
+		if (member_has_ended(member)
+		    || member->says[REPORT_ORIGIN] != holder->says[REPORT_ORIGIN])
+			continue;
+		if (member->says[REPORT_LOGGED] >= holder->says[REPORT_APPLIED])
+			return false;
+		has_fellow = true;
+	}
+	return has_fellow;
+}
+
+/* A replica that has left takes no part in a restart, but can still save its state. */
+static const char *
+holder_refusal(const struct group *group)
+{
+	MEMBERS_FOREACH(member, group)
+		if (member->says[REPORT_HOLDS] != 0 && is_ahead_of_the_rest(group, member))
+			return refusal("The replica on node %" PRIu32 " has left with a later "
+			    "state, which a restart would not use. Save it with backup --node, and "
+			    "restore that. Use --force to lose its commands.", member->nodeid);
+	return NULL;
+}
+
 const char *
 restart_refusal(const struct group *group, const struct member *survivor, bool chosen, bool force)
 {
@@ -80,7 +108,7 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	if (group_best(group)->says[REPORT_ORIGIN] == 0 && !force)
 		return "No replica that answers has a state. Restore a backup, or use --force to "
 		    "begin with the initial state of the program.";
-	return NULL;
+	return force || chosen ? NULL : holder_refusal(group);
 }
 
 const char *
