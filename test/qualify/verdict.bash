@@ -245,7 +245,7 @@ was_rebooted()		# I UNTIL
 daemon_stop_ms()	# I UNTIL
 {
 	[[ $step == @(restart|upgrade|remove|add) ]] || return 1
-	grep -a "Stopping corosync.service" "$work/n$1/daemon.log" |
+	grep -a -e "Stopping corosync.service" -e "which removed it from" "$work/n$1/daemon.log" |
 		awk -F '[][]' -v since="$round_ms" -v until="$2" '
 			1000 * $2 >= since + 0 && 1000 * $2 <= until + 0 { last = 1000 * $2 }
 			END { if (last == "") exit 1; printf "%.0f\n", last }'
