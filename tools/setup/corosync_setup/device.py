@@ -14,12 +14,12 @@ from . import Failure, network, probe, qdevice
 from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check, node_names, pair_note
 from .edit import Text
-from .host import Host, call_all
+from .host import Host, Unreachable, call_all
 from .judge import Picture, device_times_ms
 from .options import Commands, Options
 from .qnetd import Qnetd
 from .restart import pending
-from .run import Run, reason, say
+from .run import Run, call_anew, reason, say
 from .settings import WITNESS, Settings
 from .step_load import Load
 from .steps import Plan
@@ -151,9 +151,9 @@ class DeviceLoad(Load):
 
     def act(self, plan: Plan) -> None:
         assert self in plan.confirmed
+        super().act(plan)
         self.started = hosts = [host for number, host in plan.members(plan.state).items()
                                 if number in plan.in_use and not plan.in_use[number].has_device]
-        super().act(plan)
         # In a rollback, the votes are needed until the old files have been reloaded.
         plan.run.way_back[:0] = [(host, "device_service", ("stop",)) for host in hosts
                                  if not plan.run.dry]
@@ -163,6 +163,17 @@ class DeviceLoad(Load):
 def _apply(plan: Plan, load: Load) -> None:
     changes_show(plan.run, load.file.host.text, load.file.text)
     plan.do(load)
+
+
+def _rollback_check(run: Run, started: Collection[Host], error: BaseException) -> None:
+    """A node that missed the rollback would keep the device, and could get a second quorum."""
+    for host in started:
+        try:
+            call_anew(host, "status", ())
+        except Unreachable:
+            run.keep()
+            raise Failure(f"{reason(error)}\nThe device stays, because {host.name} may use it. Run "
+                          "the same command again when that node is back.") from None
 
 
 def add(options: Options, run: Run) -> str:
@@ -189,9 +200,13 @@ def add(options: Options, run: Run) -> str:
     qnetd = Qnetd(options.host[0], options.user, options.places)
     net.update(_qnetd_use(cluster, qnetd, _address(cluster, qnetd, options.host[1]), run))
     load.files = _files(cluster, lambda file: _with(file, net, times))
-    _apply(plan, load)
-    qdevice.start(run, hosts, [host for host in running.values() if host not in load.started])
-    qdevice.votes_await(run, list(running.values()))
+    try:
+        _apply(plan, load)
+        qdevice.start(run, hosts, [host for host in running.values() if host not in load.started])
+        qdevice.votes_await(run, list(running.values()))
+    except (Failure, KeyboardInterrupt) as error:
+        _rollback_check(run, load.started, error)
+        raise
     return f"The quorum device on {qnetd.name} votes."
 
 

@@ -362,7 +362,8 @@ def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Da
     if any(0 < before.wait_ms < 1000 * each.watchdog_s for each in machines):
         limit, wait = _wait_lines(before, before.watchdogs_s[-1])
         yield Danger("watchdog fence", "Pacemaker would exit, because it waits less than "
-                     "SBD_WATCHDOG_TIMEOUT. First run: " + " && ".join([*limit, *wait]))
+                     "SBD_WATCHDOG_TIMEOUT. Lower that again, or first run on a node with "
+                     "Pacemaker: " + " && ".join([*limit, *wait]))
     elif any(each.sbd == "outdated" for each in machines):
         of_times = [*(_of_sbd(before) if before.watchdogs_s else ()), *_of_sbd_disk(before)]
         yield from (each for each in of_times

@@ -114,7 +114,7 @@ class Run:
         for host, request, arguments in reversed(self.way_back):
             try:
                 if host not in lost:
-                    _call_anew(host, request, arguments)
+                    call_anew(host, request, arguments)
             except Failure as error:
                 say(f"corosync-setup: {error}", error=True)
                 lost += [host] * isinstance(error, Unreachable)
@@ -127,7 +127,7 @@ class Run:
                 else "The old files are back.", error=True)
 
 
-def _call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> None:
+def call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> None:
     """The failure may have been the loss of this connection."""
     try:
         host.call(request, *arguments)
