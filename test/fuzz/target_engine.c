@@ -335,7 +335,7 @@ file_read(uint32_t what)
 		LIST("198.51.100.2", "2"), LIST("10.0.0.2", "2") CS_LIST_KEY_PRINT " 1\n" };
 	const struct cs_config_file file = { sizeof file, what % 8 == 7 ? -EINVAL : 0, "wrong",
 		lists[what % 4], what % 4 == 3, false, (what & 8) != 0 ? "totem.transport" : NULL,
-		(what & 16) != 0 };
+		(what & 16) != 0, (what & 32) != 0 };
 
 	mock.reads = false;
 	engine->config_was_read(mock.engine, &file);
