@@ -316,6 +316,8 @@ keys_serve(struct replica *replica, struct joining *joining)
 	marks = marks && mark_write(&joining->mark, history);
 	error = nodes_count(replica, joining);
 	(void) pthread_mutex_lock(&replica->lock);
+	/* The store's thread may have changed the history meanwhile. */
+	marks = marks && history == replica->core.node_history;
 	if (error == CS_OK && marks)
 		core_marked(&replica->core);
 	if (error == CS_OK)
@@ -350,7 +352,7 @@ connection_serve(struct replica *replica)
 		replica->quorum = joining.quorum;
 		replica->quorate_count = 0;
 		replica->connected = true;
-		mark_report(&joining.mark, &replica->core);
+		mark_report(&joining.mark, &replica->core, replica->disk.new_id);
 		disk_place(replica, joining.nodeid);
 		nodes_report(replica, &joining);
 		while (events_take(replica, joining.fds[FD_QUORUM].revents)

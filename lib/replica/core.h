@@ -237,6 +237,7 @@ struct durability {			/* what the host's store has of this replica */
 	bool is_stand_in;		/* it was empty, and has got all that it has from others */
 	bool is_backed;			/* a majority of the voters has other directories */
 	bool is_copy;			/* until the replica has a vote again */
+	uint32_t seen_history;		/* `node_history` when the last view began */
 	enum { COMPACTION_NONE, COMPACTION_WAITS, COMPACTION_RUNS } compaction;
 	int compaction_error;		/* an errno of the last one */
 	uint64_t write_ns;		/* since then the store waits for the disk; 0: not */
@@ -348,7 +349,7 @@ struct core {
 	bool unmarked;			/* the host sets it, and a start awaits core_marked() */
 	bool overflows;			/* and this if its daemon had no room for some names */
 	bool marks_history;		/* the daemon records `node_history` with the mark */
-	uint32_t node_history;		/* the low half of this node's last origin; 0: unknown */
+	uint32_t node_history;		/* see node_history.c; 0: unknown */
 	bool restart_ignored;
 	bool is_durable;		/* a quorum has adopted `electorate.durable_from` */
 	uint32_t node_count, nodes[REPLICA_COUNT_MAX];	/* the host may set them, for reasons */
@@ -455,8 +456,9 @@ size_t core_output(struct core *core, uint8_t *buffer, uint64_t now_ns);
 /* `len` is WIRE_BARRIER for a barrier. */
 cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline_ns,
     void *cookie);
-/* Whether the daemon records the history of its node, and what it has; 0: nothing yet. */
-void core_node_history(struct core *core, bool is_recorded, uint32_t history);
+/* Whether the daemon records the history of its node, and what it has; 0: nothing yet.  If that
+ * has replaced the state, it is as with core_renew(). */
+void core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_t new_id);
 /* The node will remember that there has been a state, and `node_history`. */
 void core_marked(struct core *core);
 /* The request ends when a view begins, or when a replica with a state comes or goes. */

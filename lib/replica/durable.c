@@ -16,7 +16,7 @@ static_assert(sizeof(struct stored) + sizeof(struct wire_preface) + sizeof(struc
     + REPLICA_COUNT_MAX * (sizeof(uint64_t) + 2 * sizeof(struct wire_voter))
     <= CORE_STATE_BYTES_MAX, "The state fits into its buffer.");
 static_assert(sizeof(struct wire_annex) + WIRE_RUNS * sizeof(struct wire_run)
-    + sizeof(struct wire_suspect) <= CORE_STATE_BYTES_MAX, "So does its annex.");
+    + sizeof(uint64_t) <= CORE_STATE_BYTES_MAX, "So does its annex.");
 
 size_t
 core_state_write(const struct core *core, uint8_t *buffer)
@@ -31,7 +31,10 @@ core_state_write(const struct core *core, uint8_t *buffer)
 size_t
 core_annex_write(const struct core *core, uint8_t *buffer)
 {
-	return (size_t) (annex_write(core, buffer, 0) - buffer);
+	const uint64_t seen_history = core->disk.seen_history;
+	uint8_t *at = annex_write(core, buffer, 0);
+
+	return (size_t) (wire_put(at, &seen_history, sizeof seen_history) - buffer);
 }
 
 bool
@@ -39,13 +42,18 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 {
 	struct hello hello = { 0 };
 	struct stored stored;
+	uint64_t seen_history = 0;
 
 	if (!wire_get(&state, &stored, sizeof stored) || !preface_read(&hello, &state)
-	    || !annex_read(&hello, annex)
+	    || !annex_read(&hello, &annex)
 	    || !hello_read(&hello, state) || stored.term_max > INT64_MAX
 	    || stored.lease_ns > LEASE_MS_MAX * MS_NS || stored.skipped > core->log.base
 	    || (hello.says.origin != 0) != (core->restoring == RESTORE_DUE))
 		return false;
+	/* Version 0.4.0 may have written a wire_suspect there, which is longer. */
+	if (annex.left == sizeof seen_history)
+		(void) wire_get(&annex, &seen_history, sizeof seen_history);
+	core->disk.seen_history = (uint32_t) seen_history;
 	core->settings.id = stored.id;
 	core->promised = most(core->promised, stored.term_max);
 	core->disk.term_max = stored.term_max;
@@ -110,30 +118,12 @@ core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns)
 	assert(core->disk.synced_serial <= serial && serial <= core->disk.serial);
 	core->disk.synced_serial = serial;
 	core->disk.synced_end = end;
+	node_history_follow(core);
 	if (core->stopped || durable_ack(core) == ack)
 		return;
 	core->view.ack_ns = least(core->view.ack_ns,
 	    ack <= core->view.awaited_end ? now_ns : now_ns + LATE_ACK_NS);
 	view_commit(core);
-}
-
-void
-core_node_history(struct core *core, bool is_recorded, uint32_t history)
-{
-	const bool knows_better = core->origin != 0 && core->node_history != 0;
-
-	core->marks_history = is_recorded;
-	if (is_recorded && knows_better)
-		core->unmarked |= core->node_history != history;
-	else if (is_recorded)
-		core->node_history = history;
-}
-
-void
-core_marked(struct core *core)
-{
-	core->unmarked = false;
-	core->view.ack_ns = 0;
 }
 
 bool

@@ -53,25 +53,37 @@ annex_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 	at = wire_put(at, &(struct wire_annex) { core->commit, skips_doubt(core),
 	    health_flags(core), core->run_id + now_ns, lineage.restored, lineage.replaced,
 	    lineage.met, lineage.count }, sizeof(struct wire_annex));
-	at = wire_put(at, lineage.run, lineage.count * sizeof *lineage.run);
+	return wire_put(at, lineage.run, lineage.count * sizeof *lineage.run);
+}
+
+bool
+annex_read(struct hello *hello, struct reader *body)
+{
+	struct wire_annex *annex = &hello->annex;
+	struct lineage *lineage = &hello->lineage;
+
+	if (body->left == 0)
+		return true;
+	if (!wire_get(body, annex, sizeof *annex) || annex->run_count > WIRE_RUNS)
+		return false;
+	*lineage = (struct lineage) { .restored = annex->restored, .replaced = annex->replaced,
+	    .met = annex->met, .count = (uint32_t) annex->run_count };
+	return wire_get(body, lineage->run, lineage->count * sizeof *lineage->run);
+}
+
+uint8_t *
+preface_note_write(const struct core *core, uint8_t *at, uint64_t now_ns)
+{
+	at = annex_write(core, preface_write(core, at), now_ns);
 	if (core->recorded_is_committed && suspect_waits(core))
 		at = wire_put(at, &core->recorded, sizeof core->recorded);
 	return at;
 }
 
 bool
-annex_read(struct hello *hello, struct reader body)
+preface_note_read(struct hello *hello, struct reader body)
 {
-	struct wire_annex *annex = &hello->annex;
-	struct lineage *lineage = &hello->lineage;
-
-	if (body.left == 0)
-		return true;
-	if (!wire_get(&body, annex, sizeof *annex) || annex->run_count > WIRE_RUNS)
-		return false;
-	*lineage = (struct lineage) { .restored = annex->restored, .replaced = annex->replaced,
-	    .met = annex->met, .count = (uint32_t) annex->run_count };
-	if (!wire_get(&body, lineage->run, lineage->count * sizeof *lineage->run))
+	if (!preface_read(hello, &body) || !annex_read(hello, &body))
 		return false;
 	(void) wire_get(&body, &hello->recorded, sizeof hello->recorded);
 	return true;
@@ -98,6 +110,8 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	const bool restarts = core->restart != RESTART_NONE && !restart_is_suspended(core);
 	/* A first start must not overtake the restart, because it may take another state. */
 	const bool whole = core->whole && !restart_is_suspended(core);
+	const bool is_restoring = core->restoring != RESTORE_NONE
+	    || !durable_has(core, core->disk.state_serial);
 
 	return editions[EDITION_NEWEST].flags | (restarts ? HELLO_RESTART : 0u)
 	    | (restarts && core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
@@ -113,8 +127,8 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	    | (close_is_leaving(core) ? HELLO_LEAVING : 0u)
 	    | (lease_is_declined(core) ? HELLO_DECLINES : 0u)
 	    | (core->lease.given_ns <= now_ns ? HELLO_RELEASES : 0u)
-	    | (core->restoring != RESTORE_NONE || !durable_has(core, core->disk.state_serial)
-	    ? HELLO_RESTORING : 0u)
+	    | (is_restoring ? HELLO_RESTORING : 0u)
+	    | (state_is_replaced(core) ? HELLO_OUTDATED | HELLO_RESTORING : 0u)
 	    | (core->failed != 0 ? HELLO_FAILED : 0u)
 	    | (core->witness ? HELLO_WITNESS : 0u)
 	    | (core->knows_stored && core->origin == 0 ? HELLO_KNOWS_STORED : 0u)

@@ -11,7 +11,7 @@ libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica
 	lib/replica/store.c lib/replica/store.h lib/replica/upkeep.c lib/replica/view.c \
 	lib/replica/wire.h lib/replica/answers.c lib/replica/operator.h lib/replica/parts.h \
 	lib/replica/backlog.c lib/replica/suspect.c lib/replica/suspect.h lib/replica/pace.c \
-	lib/replica/voters.c
+	lib/replica/voters.c lib/replica/node_history.c
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
 	lib/replica/crash.c lib/replica/unfinished.c \

@@ -38,13 +38,13 @@ mark_open(struct node_mark *mark, cmap_handle_t cmap, const char *name)
 }
 
 void
-mark_report(const struct node_mark *mark, struct core *core)
+mark_report(const struct node_mark *mark, struct core *core, uint64_t new_id)
 {
 	core->witness |= mark->begun > CMAP_BEGUN_NO;
 	core->unsure = mark->begun < 0;
 	core->overflows = mark->overflows;
 	core->unmarked = mark->begun != CMAP_BEGUN_YES;
-	core_node_history(core, mark->has_history, mark->history);
+	core_node_history(core, mark->has_history, mark->history, new_id);
 }
 
 bool

@@ -97,7 +97,10 @@ uint8_t *preface_write(const struct core *core, uint8_t *at);
 bool preface_read(struct hello *hello, struct reader *body);
 uint8_t *annex_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 /* Older replicas write none, so `body` may be empty. */
-bool annex_read(struct hello *hello, struct reader body);
+bool annex_read(struct hello *hello, struct reader *body);
+/* The message before a HELLO: the preface, the annex, and a recorded skip if there is one. */
+uint8_t *preface_note_write(const struct core *core, uint8_t *at, uint64_t now_ns);
+bool preface_note_read(struct hello *hello, struct reader body);
 /* What a HELLO of this replica would say of its log. */
 void hello_own(const struct core *core, struct hello *hello);
 uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
@@ -127,6 +130,15 @@ bool rivals_are_ancestors(const struct round *round, const struct hello *log);
 bool rivals_yield(const struct round *round, const struct verdict *verdict);
 void rivals_note(const struct core *core, const struct verdict *verdict);
 void rival_stop(struct core *core, const struct hello *own, const struct hello *log);
+
+/* A restart or restore has begun another history on this node since the directory was used. */
+bool state_is_replaced(const struct core *core);
+/* False: this replica stays out of the view that begins. */
+bool node_history_admits(struct core *core, const struct verdict *verdict, uint64_t now_ns);
+/* Records the history of the view, once the directory has it. */
+void node_history_follow(struct core *core);
+/* Records it at once, although this replica lacks its state. */
+void node_history_concede(struct core *core, const struct verdict *verdict);
 
 /* The newest rules that the sender of these flags knows, but at most `rules`. */
 const struct rules *rules_lower(const struct rules *rules, uint64_t flags);

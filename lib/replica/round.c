@@ -166,7 +166,7 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 	hello->nodeid = nodeid;
 	if (round->hello_count + round->preface_count == REPLICA_COUNT_MAX
 	    || !(head->type == WIRE_HELLO ? hello_read(hello, body)
-	    : preface_read(hello, &body) && annex_read(hello, body))) {
+	    : preface_note_read(hello, body))) {
 		free(hello);
 		return false;
 	}
@@ -518,7 +518,7 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 		round->hello_due = round->preface_due;
 		round->preface_due = false;
 		head->type = round->hello_due ? WIRE_ACK : WIRE_HELLO;
-		return round->hello_due ? annex_write(core, preface_write(core, at), now_ns)
+		return round->hello_due ? preface_note_write(core, at, now_ns)
 		    : hello_write(core, at, now_ns);
 	}
 	return round->close_due != NULL ? close_write(core, head, at) : NULL;

@@ -153,15 +153,33 @@ choice_explain(char text[REASON_BYTES], const struct round *round, const struct 
 }
 
 static void
-copies_explain(char text[REASON_BYTES], const struct round *round)
+flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round *round,
+    uint64_t flag)
 {
-	struct missing copies = { 0 };
-	char nodes[NODES_TEXT_BYTES];
+	struct missing flagged = { 0 };
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_has(round->hello[i], HELLO_COPY))
-			missing_add(&copies, round->hello[i]->nodeid);
-	missing_print(nodes, "These are copies", &copies);
+		if (hello_has(round->hello[i], flag))
+			missing_add(&flagged, round->hello[i]->nodeid);
+	missing_print(text, title, &flagged);
+}
+
+static void
+outdated_explain(char text[REASON_BYTES], const struct round *round)
+{
+	char nodes[NODES_TEXT_BYTES];
+
+	flagged_print(nodes, "Old directories", round, HELLO_OUTDATED);
+	(void) snprintf(text, REASON_BYTES, "A restart or restore has replaced this state.%s Use "
+	    "the newer ones, or lose their commands with corosync-replicatool restart.", nodes);
+}
+
+static void
+copies_explain(char text[REASON_BYTES], const struct round *round)
+{
+	char nodes[NODES_TEXT_BYTES];
+
+	flagged_print(nodes, "These are copies", round, HELLO_COPY);
 	(void) snprintf(text, REASON_BYTES, "No majority: a copied directory, or one without "
 	    "replica.lock, has no vote.%s If all others have ended, use corosync-replicatool "
 	    "restart.", nodes);
@@ -209,16 +227,20 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 void
 status_explain(struct core *core, const struct verdict *verdict)
 {
+	const bool lacks_voters = verdict->lacks == LACKS_VOTERS;
+	const bool is_outdated = lacks_voters && round_count(&core->round, HELLO_OUTDATED) > 0;
 	char text[REASON_BYTES];
 
 	core->awaits_choice = verdict->lacks == LACKS_CHOICE;
 	core->awaits_lost = verdict->lacks == LACKS_STATE || (verdict->lacks == LACKS_DIRECTORY
 	    && core->round.hello_count >= round_size(&core->round));
-	core->wait_alarms = core->awaits_choice || core->awaits_lost
+	core->wait_alarms = core->awaits_choice || core->awaits_lost || is_outdated
 	    || verdict->lacks == LACKS_RECORD || verdict->lacks == LACKS_HISTORY;
 	if (core->awaits_choice)
 		choice_explain(text, &core->round, verdict->best);
-	else if (verdict->lacks == LACKS_VOTERS && round_count(&core->round, HELLO_COPY) > 0)
+	else if (is_outdated)
+		outdated_explain(text, &core->round);
+	else if (lacks_voters && round_count(&core->round, HELLO_COPY) > 0)
 		copies_explain(text, &core->round);
 	else
 		absence_explain(text, core, verdict);

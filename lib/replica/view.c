@@ -107,20 +107,10 @@ view_tick(struct core *core)
 		view_ask_round(core);
 }
 
-static void
-node_history_set(struct core *core, uint64_t origin)
-{
-	if (!core->marks_history || core->node_history == (uint32_t) origin)
-		return;
-	core->node_history = (uint32_t) origin;
-	core->unmarked = true;
-}
-
 /* The log of this replica is now that of the view. */
 void
 view_adopt(struct core *core)
 {
-	node_history_set(core, core->view.origin);
 	core->view.synced = true;
 	core->view.votes = voters_find(&core->view.electorate.set[NEW], core->settings.id) != NULL;
 	core->view.ack_ns = 0;
@@ -132,6 +122,7 @@ view_adopt(struct core *core)
 	core->disk.is_copy &= !core->view.votes;
 	fetch_free(core);
 	requests_rewind(core);
+	node_history_follow(core);
 	view_commit(core);
 }
 
@@ -164,44 +155,10 @@ history_admits(struct core *core, const struct verdict *verdict, const struct he
 	if (core->is_rival && asks_again) {
 		core->round.again_ns = now_ns + pause_ns;
 	} else if (core->is_rival) {
-		node_history_set(core, core->view.origin);
+		node_history_concede(core, verdict);
 		rival_stop(core, own, source);
 	}
 	return !core->is_rival;
-}
-
-static bool
-majority_has_answered(const struct voters *voters)
-{
-	uint32_t weight = 0;
-
-	for (uint32_t i = 0; i < voters->count; i++)
-		if (voters->voter[i].answered)
-			weight += voter_weight(voters, &voters->voter[i]);
-	return voters_are_majority(voters, weight);
-}
-
-/* A restart or restore may have left out the last voters of a history.  So a node that has had
- * another history since does not help them to a majority, unless an operator asks for that. */
-static bool
-node_admits(struct core *core, const struct verdict *verdict, uint64_t now_ns)
-{
-	const struct view *view = &core->view;
-	const bool is_newcomer = !verdict->founds && !view->counts_me
-	    && core->origin != view->origin;
-	const bool knows_other = core->marks_history && core->node_history != 0
-	    && core->node_history != (uint32_t) view->origin;
-
-	if (!is_newcomer || !knows_other || majority_has_answered(&view->electorate.set[NEW]))
-		return true;
-	if (round_count(&core->round, HELLO_RESTART) > 0) {
-		node_history_set(core, view->origin);
-		return true;
-	}
-	if (core->round.hello_count < core->member_count)
-		core->round.again_ns = now_ns + core->settings.lease_ns;
-	status_explain(core, &(struct verdict) { .lacks = LACKS_HISTORY });
-	return false;
 }
 
 /* Older members wait for the end of the weighting, or the last older voter has just gone. */
@@ -354,7 +311,8 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
 	view->is_interim = view_is_interim(core, verdict);
 	assert(view->rules->nodes || !electorate_is_weighted(&view->electorate));
-	if (!history_admits(core, verdict, &own, now_ns) || !node_admits(core, verdict, now_ns))
+	if (!history_admits(core, verdict, &own, now_ns)
+	    || !node_history_admits(core, verdict, now_ns))
 		return;
 	if (synced && (source->length != core->log.end
 	    || (verdict->replaces && core->backup.data == NULL))) {

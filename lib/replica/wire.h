@@ -69,6 +69,7 @@ enum {
 	HELLO_KNOWS_STORED = 1 << 22,	/* it is empty, and has heard of a state on disk */
 	HELLO_UNCONFIRMED = 1 << 23,	/* its state is a copy that no check has confirmed */
 	HELLO_UNDECIDED = 1 << 24,	/* see check.c; it is read only from a directory */
+	HELLO_OUTDATED = 1 << 25,	/* a restart or restore has replaced its state */
 };
 
 enum {

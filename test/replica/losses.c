@@ -17,6 +17,7 @@ static struct acknowledgement {
 	struct fact fact;
 	uint64_t origin;
 	uint64_t replaced;		/* by the restore that began this history; 0: none did */
+	bool is_ordered;		/* a restart or restore began it */
 } ledger[LEDGER_MAX], newest;
 static struct fact refusals[LEDGER_MAX];	/* the requests that have ended as not applied */
 static size_t ledger_count, refusal_count;
@@ -47,6 +48,9 @@ static size_t ordered_count;
 
 /* The histories that a mistake has brought into the cluster. */
 static struct set imported;
+/* The last history in which each node has acknowledged a request, and the earlier ones. */
+static uint64_t last_served[PROCESSES_MAX];
+static struct set served;
 
 /* --- causes -------------------------------------------------------------------------------- */
 
@@ -139,6 +143,8 @@ losses_observe(const struct process *p)
 
 	if (p->alone && core->origin != 0)
 		set_add(&imported, core->origin);
+	if (p->alone)
+		last_served[p->node] = 0;
 	if (!episode.is_ordered)
 		return;
 	if (core->round.open)
@@ -155,6 +161,27 @@ static bool
 is_majority(uint32_t count)
 {
 	return 2 * count > run.count;
+}
+
+static bool
+is_older(uint64_t origin, uint64_t than)
+{
+	for (size_t i = 0; i < served.count && served.origin[i] != than; i++)
+		if (served.origin[i] == origin)
+			return true;
+	return false;
+}
+
+/* Old directories have undone an order, although each majority has a node that knows of it. */
+static bool
+undoes_order(const struct acknowledgement *lost, const struct acknowledgement *heir)
+{
+	uint32_t knowing_count = 0;
+
+	EACH(p)
+		knowing_count += last_served[p->node] == lost->origin;
+	return lost->is_ordered && is_older(heir->origin, lost->origin)
+	    && is_majority(knowing_count);
 }
 
 /* `heir` has been acknowledged without `lost`. */
@@ -177,6 +204,8 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 		lacking_count += holding->origin == heir->origin || holding->was_set_back;
 		has_forgotten |= holding->was_set_back;
 	}
+	if (undoes_order(lost, heir))
+		return false;
 	/* A directory that is set back still votes.  Together with those that have never got the
 	 * request, such directories are a majority, and that can go on without the others. */
 	if (has_forgotten && is_majority(lacking_count))
@@ -317,11 +346,13 @@ static void
 ledger_add(const struct core *core, const struct fact *fact)
 {
 	const struct acknowledgement *next = &(struct acknowledgement) { *fact, core->origin,
-	    NEW_OR_RELEASED(core->lineage.restored != 0 ? core->lineage.replaced : 0, 0) };
+	    NEW_OR_RELEASED(core->lineage.restored != 0 ? core->lineage.replaced : 0, 0),
+	    core->start == REPLICA_START_OPERATOR };
 
 	CHECKED("an acknowledged request stays");
 	if (!ledger_accept(next))
 		run.failure = "loss: an acknowledged command is gone";
+	set_add(&served, core->origin);
 }
 
 void
@@ -343,6 +374,7 @@ losses_outcome(const struct process *p, const struct fact *fact)
 	if (is_own_cluster && EXCUSED("a newcomer is a cluster of its own"))
 		return;
 	ledger_add(&p->core, fact);
+	last_served[p->node] = p->core.origin;
 }
 
 void
@@ -372,6 +404,7 @@ void
 losses_reset(void)
 {
 	ledger_count = refusal_count = census_count = 0;
-	ordered_count = imported.count = 0;
+	ordered_count = imported.count = served.count = 0;
+	memset(last_served, 0, sizeof last_served);
 	newest = (struct acknowledgement) { 0 };
 }

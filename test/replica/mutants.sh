@@ -68,7 +68,7 @@ mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
 
 for name in backlog pace voters \
     answers check close core durable election fetch health hello journal lease lineage \
-    load log mend offer requests rivals round skip status store suspect upkeep view; do
+    load log mend node_history offer requests rivals round skip status store suspect upkeep view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
@@ -141,11 +141,17 @@ mutant 2 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect 
 mutant 1 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 REPLICA_MISTAKE=old-history
-mutant 1 "an empty replica ignores the history of its node" "loss" view \
-    '!is_newcomer || !knows_other' 'true'
+mutant 1 "an empty replica ignores the history of its node" "loss" node_history \
+    'return is_newcomer &&' 'return false &&'
 REPLICA_MISTAKE=old-history-chosen
-mutant 1 "a restart does not end the wait for another history" "progress" view \
+mutant 1 "a restart does not end the wait for another history" "progress" node_history \
     'round_count(&core->round, HELLO_RESTART) > 0' 'false'
+REPLICA_MISTAKE=old-directories
+mutant 1 "a directory from before a restart keeps its vote" "loss" node_history \
+    'state_is_replaced(core) && !core->disk.is_copy' 'false'
+REPLICA_MISTAKE=late-record
+mutant 1 "a late record costs a directory its vote" "progress" durable \
+    'core->disk.seen_history = (uint32_t) seen_history;' ''
 REPLICA_MISTAKE=ancestor
 mutant 1 "an ancestor stops the serving replica" "ancestor" election \
     'rivals_are_ancestors(round, hello)' 'false'

@@ -505,7 +505,8 @@ message_deliver(struct process *p, const struct event *event)
 static void
 history_read(struct process *p)
 {
-	core_node_history(&p->core, !p->lacks_nodes, run.node_history[p->node]);
+	core_node_history(&p->core, !p->lacks_nodes, run.node_history[p->node],
+	    ~p->core.run_id);
 }
 
 /* The daemon takes a few steps for its disk.  A replica that stops has sent its request before. */

@@ -118,6 +118,115 @@ old_history_chosen(void)
 	require(replicas_recover(REPAIR_STEPS), "progress: the replicas wait after the restart");
 }
 
+/* --- directories from before a restart or restore ------------------------------------------ */
+
+static struct simdisk spares[SCRIPT_REPLICAS];
+static uint64_t spare_births[SCRIPT_REPLICAS];
+
+/* The program stays down, and its directory changes places with the spare one. */
+static void
+directory_swap(struct process *p)
+{
+	struct simdisk kept = { 0 };
+	const uint64_t birth = p->birth;
+
+	program_end(p, "The directory is exchanged.");
+	p->back_ns = NEVER;
+	simdisk_copy(&kept, &p->disk);
+	simdisk_copy(&p->disk, &spares[p->node]);
+	simdisk_copy(&spares[p->node], &kept);
+	simdisk_free(&kept);
+	p->birth = spare_births[p->node];
+	spare_births[p->node] = birth;
+}
+
+/* The first two replicas begin a history without the directories of the last two. */
+static void
+history_replace(void)
+{
+	struct object saved = { 0 };
+	struct member taker;
+
+	require(backup_order(first, true, &saved), "script: the backup fails");
+	simdisk_free(&spares[second->node]);
+	simdisk_init(&spares[second->node], below(NEVER));
+	spare_births[second->node] = ++run.serial;
+	program_end(third, "The node fails.");
+	third->back_ns = NEVER;
+	directory_swap(second);
+	second->back_ns = 0;
+	steps_run(PHASE_STEPS);
+	require(below(2) == 0 ? restart_order(first, false, false)
+	    : restore_order(first, saved, true, &taker), "script: the order is refused");
+	steps_run(PHASE_STEPS);
+	require(second->acknowledged > 0, "script: the new history acknowledges nothing");
+}
+
+/* The old directories are a majority.  In some runs one of them has been refused before. */
+static void
+old_directories_return(void)
+{
+	history_replace();
+	if (below(2) == 0) {
+		third->back_ns = 0;
+		steps_run(PHASE_STEPS / 2);
+		program_end(third, "The program that was refused ends.");
+	}
+	directory_swap(second);
+	node_isolate(first);
+	second->back_ns = third->back_ns = 0;
+	steps_run(2 * PHASE_STEPS);
+	require(second->acknowledged + third->acknowledged == 0,
+	    "loss: old directories resume a history that was replaced");
+	require(strstr(third->core.status.reason, "has replaced this state") != NULL,
+	    "advice: the replica does not say why it waits");
+}
+
+/* losses.c checks that the commands of the new history stay. */
+static void
+old_directories(void)
+{
+	old_directories_return();
+	if (below(2) == 0)
+		network_split(1);
+	steps_run(PHASE_STEPS);
+	directory_swap(second);
+	second->back_ns = 0;
+	network_split(1);
+	steps_run(2 * PHASE_STEPS);
+	require(second->acknowledged > 0, "progress: the new history does not continue");
+}
+
+static void
+old_directories_chosen(void)
+{
+	old_directories_return();
+	require(restart_order(third, false, false), "refusal: the old history cannot be chosen");
+	steps_run(PHASE_STEPS);
+	require(second->acknowledged > 0, "progress: the replicas wait after the restart");
+}
+
+/* The power fails when the directories have a restored history, but the daemons have not recorded
+ * it yet.  They still name an earlier restore, and that must not cost the votes. */
+static void
+late_record(void)
+{
+	uint32_t records[PROCESSES_MAX];
+	struct object saved = { 0 };
+	struct member taker;
+
+	for (int i = 0; i < 2; i++) {
+		memcpy(records, run.node_history, sizeof records);
+		require(backup_order(first, true, &saved), "script: the backup fails");
+		require(restore_order(first, saved, true, &taker), "script: the order is refused");
+		steps_run(PHASE_STEPS);
+	}
+	EACH(p)
+		program_end(p, "The power fails.");
+	memcpy(run.node_history, records, sizeof records);
+	require(replicas_recover(REPAIR_STEPS), "progress: a late record costs the votes");
+}
+
 /* --- a replica that a restart has left behind ---------------------------------------------- */
 
 /* An idle replica has no entry that the others lack. */
@@ -182,6 +291,9 @@ script_find(const char *name)
 		{ "skip-partitioned", skip_partitioned, true },
 		{ "old-history", old_history, false },
 		{ "old-history-chosen", old_history_chosen, false },
+		{ "old-directories", old_directories, true },
+		{ "old-directories-chosen", old_directories_chosen, true },
+		{ "late-record", late_record, true },
 		{ "ancestor", ancestor, true },
 	};
 

@@ -23,6 +23,7 @@ static const struct rare_case {
 	{ "skip-unapplied", 2 }, { "skip-rolled-back", 2 }, { "skip-partitioned", 2 },
 	{ "crash", 12 }, { "restore", 3 }, { "disks", 3 }, { "donors", 3 }, { "compaction", 3 },
 	{ "rot", 3 }, { "old-history", 2 }, { "old-history-chosen", 2 },
+	{ "old-directories", 4 }, { "old-directories-chosen", 2 }, { "late-record", 2 },
 	{ "deployment", 2 }, { "thin-link", 2 }, { "idle-hang", 2 }, { "ancestor", 3 },
 };
 

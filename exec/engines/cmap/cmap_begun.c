@@ -19,7 +19,7 @@
 #define HASH_HALF	UINT64_C(0xffffffff00000000)
 
 /* Each file has these little-endian words, and then one for each name.  In the first file that is
- * the hash of its key.  In the second one it is half of that hash and half of the origin. */
+ * the hash of its key.  In the second one it is half of that hash and the history. */
 enum { WORD_SUM, WORD_FORMAT, WORD_GAPS, WORD_KEYS };
 enum { GAP_DAMAGE = 1, GAP_OVERFLOW = 2 };
 

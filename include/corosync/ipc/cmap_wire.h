@@ -21,7 +21,7 @@
 #define CMAP_BEGUN_PREFIX	"replica.begun."
 enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
 /* If that key is set to a uint32 other than 0, this one has that number from then on, and until
- * then 0.  It is the low half of the replica's origin.  Older daemons ignore the number. */
+ * then 0.  It names the history of the replica.  Older daemons ignore the number. */
 #define CMAP_ORIGIN_PREFIX	"replica.origin."
 /* A uint8, which is 1 if a name may have been refused for lack of room.  Deletion resets it. */
 #define CMAP_OVERFLOW_KEY	"replica.overflow"
