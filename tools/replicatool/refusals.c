@@ -60,28 +60,31 @@ choice_refusal(const struct group *group, const struct member *named)
 	return NULL;
 }
 
+/* A restart continues with the longest log of the history of `survivor`, or else begins empty. */
 static bool
-is_ahead_of_the_rest(const struct group *group, const struct member *holder)
+restart_omits(const struct group *group, const struct member *survivor,
+    const struct member *holder)
 {
-	bool has_fellow = false;
+	const uint64_t origin = survivor->says[REPORT_ORIGIN];
 
+	if (origin != 0 && origin != holder->says[REPORT_ORIGIN])
+		return false;
 	MEMBERS_FOREACH(member, group) {
-		if (member_has_ended(member)
-		    || member->says[REPORT_ORIGIN] != holder->says[REPORT_ORIGIN])
-			continue;
-		if (member->says[REPORT_LOGGED] >= holder->says[REPORT_APPLIED])
+		const bool takes_part = !member_has_ended(member)
+		    && member->says[REPORT_ORIGIN] == origin;
+
+		if (takes_part && member->says[REPORT_LOGGED] >= holder->says[REPORT_APPLIED])
 			return false;
-		has_fellow = true;
 	}
-	return has_fellow;
+	return true;
 }
 
 /* A replica that has left takes no part in a restart, but can still save its state. */
 static const char *
-holder_refusal(const struct group *group)
+holder_refusal(const struct group *group, const struct member *survivor)
 {
 	MEMBERS_FOREACH(member, group)
-		if (member->says[REPORT_HOLDS] != 0 && is_ahead_of_the_rest(group, member))
+		if (member->says[REPORT_HOLDS] != 0 && restart_omits(group, survivor, member))
 			return refusal("The replica on node %" PRIu32 " has left with a later "
 			    "state, which a restart would not use. Save it with backup --node, and "
 			    "restore that. Use --force to lose its commands.", member->nodeid);
@@ -91,12 +94,14 @@ holder_refusal(const struct group *group)
 const char *
 restart_refusal(const struct group *group, const struct member *survivor, bool chosen, bool force)
 {
+	const bool names_history = chosen && survivor->says[REPORT_ORIGIN] != 0;
+	const struct member *newest = names_history ? survivor : group_best(group);
+
 	if (group_ready_count(group) > 0)
 		return "The replicas have a majority, so they need no restart.";
 	if (majority_refusal(group) != NULL)
 		return majority_refusal(group);
-	if (group_highest(group, REPORT_RIVALLED) != 0
-	    && (!chosen || !survivor->says[REPORT_ORIGIN]))
+	if (group_highest(group, REPORT_RIVALLED) != 0 && !names_history)
 		return "The replicas have rival histories. Look at the status, and name a node "
 		    "that has the right one with --node. The others then stop, and keep theirs.";
 	if (chosen && choice_refusal(group, survivor) != NULL)
@@ -105,10 +110,14 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 		if (chosen && member->says[REPORT_USER] == 0)
 			return refusal("The replica on node %" PRIu32 " is too old for --node, or "
 			    "does not answer. Upgrade or stop its program.", member->nodeid);
-	if (group_best(group)->says[REPORT_ORIGIN] == 0 && !force)
+	if (force)
+		return NULL;
+	if (holder_refusal(group, newest) != NULL)
+		return holder_refusal(group, newest);
+	if (newest->says[REPORT_ORIGIN] == 0)
 		return "No replica that answers has a state. Restore a backup, or use --force to "
 		    "begin with the initial state of the program.";
-	return force || chosen ? NULL : holder_refusal(group);
+	return NULL;
 }
 
 const char *
