@@ -23,6 +23,7 @@ static struct set serving, dropped;	/* the histories that have acknowledged, or 
 static struct knowledge {		/* the latest state that a process knows to be committed */
 	struct object state;
 	uint64_t origin;
+	bool is_founding;		/* its directory does not know that the history has begun */
 } known[PROCESSES_MAX];
 
 bool
@@ -142,18 +143,27 @@ on_start(struct process *p)
 	if (core->restore.data != NULL)
 		memcpy(&state, core->restore.data, sizeof state);
 	state = entries_apply(state, &core->log, core->log.base, core->commit);
-	known[p - processes] = (struct knowledge) { state, core->origin };
+	known[p - processes] = (struct knowledge) { state, core->origin,
+	    core->electorate.founding };
 	losses_start(p);
 }
 
 /* Only a restore may take a state away.  One that is undone takes only the backup away. */
+static bool
+may_be_replaced(const struct knowledge *own)
+{
+	const bool is_backup = node_of(own->state.hash)->is_backup;
+	const bool may_be_undone = !set_has(&serving, own->origin) || own->is_founding;
+
+	return set_has(&dropped, own->origin) || (is_backup && may_be_undone);
+}
+
 static void
 change_check(const struct process *p)
 {
 	struct knowledge *own = &known[p - processes];
 	const bool replaced = p->job.kind == JOB_RESTORE && p->core.origin != own->origin
-	    && (set_has(&dropped, own->origin)
-	    || (node_of(own->state.hash)->is_backup && !set_has(&serving, own->origin)));
+	    && may_be_replaced(own);
 
 	CHECKED("a replica keeps the commands that it knows to be committed");
 	if (!replaced && precedes(p->object, own->state))
@@ -162,7 +172,7 @@ change_check(const struct process *p)
 	    && !(replaced && EXCUSED("a restore replaces the state")))
 		trace(p, run.failure = "silence: a replica has lost committed commands without an "
 		    "order");
-	*own = (struct knowledge) { p->object, p->core.origin };
+	*own = (struct knowledge) { p->object, p->core.origin, false };
 }
 
 static void
