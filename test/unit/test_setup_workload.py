@@ -193,9 +193,29 @@ class Pacemaker21(Case):
         unmanaged = HEALTHY.replace('managed="true"', 'managed="false"')
         self.assertEqual(self.verdict(unmanaged, [1]), "")
 
-    def test_a_failed_forecast_only_warns(self) -> None:
+    def test_a_failed_forecast_keeps_only_a_node_with_resources(self) -> None:
         with patch.object(self, "forecast", return_value={"error": "Why."}):
-            self.assertRegex(self.verdict(HEALTHY, [1]), "^warn: .*not checked.*Why")
+            for state, leaving in (HEALTHY, [1]), (HEALTHY, [2]), (FAILED, [2]):
+                self.assertRegex(self.verdict(state, leaving), "^refuse: .*not checked.*Why")
+            idle = HEALTHY.replace('"Unpromoted"', '"Stopped"')
+            fence_devices = HEALTHY.replace("ocf:test:db", "stonith:fence_switch")
+            for state in idle, fence_devices:
+                self.assertRegex(self.verdict(state, [2]), "^warn: .*not checked.*Why")
+
+    def test_the_last_promotable_instance(self) -> None:
+        unscored = re.sub(r'(<node name="n2">\s*<attribute [^>]* value=)"5"', r'\1"-1"', HEALTHY)
+        ban = '<bans><ban resource="db-clone" node="n2" weight="-1000000" promoted-only="true"/>'
+        failed = re.sub('(?s)(.*"db" orphan="false")', r'\1 fail-count="INFINITY"', HEALTHY)
+        maintained = re.sub('(name="n2"[^>]* maintenance=)"false"', r'\1"true"', HEALTHY)
+        after = {"status": self.shaped(NOT_PROMOTED.replace('"n1"', '"n3"'))}
+        for state, expected in (
+                (unscored, "^refuse: .*db is promoted only on n1.*no promotion score on n2"),
+                (failed, "\nrefuse: .*failed on n2"), (maintained, "^refuse: .*standby of n2"),
+                (unscored.replace("<status ", f"{ban}</bans><status "), "^warn: .*banned from n2"),
+                (HEALTHY, "^warn: .*on no other node"),
+                (HEALTHY.replace("master-db", "other"), "^warn: .*on no other node")):
+            with self.subTest(expected), patch.object(self, "forecast", return_value=after):
+                self.assertRegex(self.verdict(state, [1]), expected)
 
     def test_a_clone_that_has_failed_elsewhere(self) -> None:
         state = pacemaker.status_parse.__wrapped__(self.shaped(HEALTHY))

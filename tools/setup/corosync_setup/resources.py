@@ -32,6 +32,7 @@ class Resource:
     failed: set[str] = field(default_factory=set)       # Pacemaker has given up there
     blocked: set[str] = field(default_factory=set)      # it has failed, and cannot be stopped
     banned: set[str] = field(default_factory=set)
+    promotion_banned: set[str] = field(default_factory=set)     # includes `banned`
 
 
 def _has(element: Element, *flags: str) -> bool:
@@ -108,10 +109,11 @@ class Resources:
         role = instance.get("role", "").lower()
         targets = {each.get("target_role", "").lower() for each in family}
         ids = {each.get("id") for each in family}
-        resource.banned |= {ban.get("node", "") for ban in tree.iterfind("bans/ban")
-                            if ban.get("resource") in ids
-                            and _score(ban.get("weight", "")) <= -INFINITY
-                            and not _has(ban, "promoted-only", "master_only")}
+        bans = [ban for ban in tree.iterfind("bans/ban")
+                if ban.get("resource") in ids and _score(ban.get("weight", "")) <= -INFINITY]
+        resource.promotion_banned |= {ban.get("node", "") for ban in bans}
+        resource.banned |= {ban.get("node", "") for ban in bans
+                            if not _has(ban, "promoted-only", "master_only")}
         if _has(instance, "failed") and _has(instance, "blocked"):
             resource.blocked.update(nodes)
             resource.failed.update(nodes)
@@ -204,23 +206,32 @@ class Resources:
             elif old.is_fence_device or self.online - leaving <= self.standby:
                 continue
             elif old.running and not new.running:
-                yield self._stop_danger(name, self.online - leaving - old.banned)
+                yield self._stop_danger(name, leaving, is_demotion=False)
             elif old.promoted and not new.promoted:
-                yield Danger(f"no promotion {name}", f"The resource {name} may be promoted on no "
-                             "node.", is_mild=True)
+                yield self._stop_danger(name, leaving, is_demotion=True)
 
-    def _stop_danger(self, name: str, others: set[str]) -> Danger:
+    def _stop_danger(self, name: str, leaving: set[str], is_demotion: bool) -> Danger:
         """Constraints are deliberate and lasting, so a stop that they cause is only a warning."""
         resource = self.all[name]
-        text = f"The resource {name} runs only on {_listed(resource.running)}, and would stop"
+        banned = resource.promotion_banned if is_demotion else resource.banned
+        others = self.online - leaving - banned
+        text = f"The resource {name} " + (
+            f"is promoted only on {_listed(resource.promoted)}, and would lose that role"
+            if is_demotion else f"runs only on {_listed(resource.running)}, and would stop")
         if failed := resource.failed & others:
             return Danger(f"last instance {name}", f"{text}, because it has failed on "
                           f"{_listed(failed)}. {CLEANUP}{name}")
         if paused := (self.maintained | self.standby) & others:
             return Danger(f"last instance {name}", f"{text}. End the maintenance or standby of "
                           f"{_listed(paused)} first.")
-        reason = (f"it is banned from {_listed(resource.banned)}" if not others
-                  else "Pacemaker would start it on no other node")
+        needs_score = is_demotion and bool(resource.promotable)
+        unscored = others.intersection(resource.running) - resource.promotable
+        if needs_score and unscored:
+            return Danger(f"last instance {name}", f"{text}, because it has no promotion score on "
+                          f"{_listed(unscored)}. Wait until it has copied its data there.")
+        verb = "promote" if is_demotion else "start"
+        reason = (f"it is banned from {_listed(banned)}" if not others
+                  else f"Pacemaker would {verb} it on no other node")
         return Danger(f"only instance {name}", f"{text}, because {reason}.", is_mild=True)
 
     def unrecovered(self, before: Resources) -> dict[str, str]:

@@ -111,8 +111,10 @@ class Workload:
             return []
         answer = self.observer.call("workload_forecast", sorted(names))
         if "error" in answer:
+            has_services = any(names.intersection(each.running) for each in now.all.values()
+                               if not each.is_fence_device)
             return [Danger("unchecked placement", "It was not checked where the resources would "
-                           f"run: {answer['error']}", is_mild=True)]
+                           f"run: {answer['error']}", is_mild=not has_services)]
         return list(now.forecast_dangers(pacemaker.status_parse(answer["status"]), names))
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
