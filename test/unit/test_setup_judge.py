@@ -198,20 +198,34 @@ class Faults(unittest.TestCase):
             self.assertLessEqual(facts.wait_ms, facts.limit_ms)
 
     def test_each_danger_about_fencing_has_a_scene(self):
-        """advice.test follows the remedies.  Two dangers have none, and one needs Proxmox."""
-        top, kinds = Path(__file__).resolve().parents[2], set()
+        """advice.test follows the remedies.  Four dangers have none, and one needs Proxmox."""
+        top, made = Path(__file__).resolve().parents[2], []
         for path in top.glob("tools/setup/corosync_setup/*.py"):
             for call in ast.walk(ast.parse(path.read_text())):
                 is_danger = isinstance(call, ast.Call) and ast.unparse(call.func) == "Danger"
-                if is_danger and re.search("fenc|stonith|sbd|watchdog|twice|lock",
+                if is_danger and re.search(r"(?i)fenc|stonith|sbd|watchdog|twice|\block",
                                            ast.unparse(call)):
-                    kinds.add(re.sub(r"^f?'|( \{machine.name\})?'$", "", ast.unparse(call.args[0])))
+                    made.append(re.sub(r"^f?'|( \{machine.name\})?'$", "",
+                                       ast.unparse(call.args[0])))
+        kinds = set(made)
+        self.assertCountEqual(made, kinds, "A danger with the kind of another one has no scene.")
         worst = cluster(Rules({1: 1}, silence_ms=9000, has_usual_times=False, has_witness=True),
                         patience_ms=20000).changed([1], disk_s=(5, 5))
         kinds = kinds - {"sbd disk and {kind}", "sbd outdated {times_ms}"} | {"sbd outdated"} | {
             each.kind for each in dangers(worst) if each.kind.startswith("sbd")}
         rows = re.findall(r"^\w+\t\d (.*?):", (top / "test/cluster/advice.test").read_text(), re.M)
-        self.assertEqual(kinds, {*rows, "sbd alone", "sbd disk unknown", "proxmox and witness"})
+        self.assertEqual(kinds, {*rows, "sbd alone", "sbd disk unknown", "start without sbd disk",
+                                 "restart that fences", "proxmox and witness"})
+
+    def test_no_remedy_changes_the_times_beside_an_outdated_sbd(self):
+        """The command set would be refused, and its advice is the restart that was refused."""
+        slow = Rules({1: 1, 2: 1}, silence_ms=9000, has_usual_times=False)
+        for rules, facts in ((slow, {"watchdog_s": 8}), (slow, {"disk_s": (8, 15)}),
+                             (Rules({1: 1, 2: 1}, device=1), {"watchdog_s": 8})):
+            pair = cluster(rules).changed([1, 2], sbd="outdated", **facts)
+            [danger] = triggered_by_start(pair, [1])
+            self.assertNotIn("corosync-setup set", danger.text)
+            self.assertIn("corosync-setup restart", danger.text)
 
     def test_pacemaker_waits_longer_before_the_watchdog_grows(self):
         """Pacemaker ends, and sbd resets the node, if the wait is shorter than the watchdog."""

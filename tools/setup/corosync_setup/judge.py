@@ -96,6 +96,10 @@ class Picture:
         return sorted(m.watchdog_s for m in self.machines.values() if m.watchdog_s)
 
     @property
+    def has_outdated_sbd(self) -> bool:
+        return any(each.sbd == "outdated" for each in self.machines.values())
+
+    @property
     def least_watchdog_s(self) -> int:
         """The shortest watchdog of an sbd, with or without a disk, or else 0."""
         times = [each.watchdog_s or [*each.disk_s, 0][0] for each in self.machines.values()]
@@ -225,15 +229,19 @@ def _longer_watchdog(picture: Picture) -> str:
             + " && ".join([*limit, *wait, "corosync-setup restart"]))
 
 
-def _shorter_or(key: str, most_ms: int, other: str) -> str:
-    """Offers to shorten a time if enough of it would remain, and the other remedy."""
+def _shorter_or(picture: Picture, key: str, most_ms: int, other: str) -> str:
+    """Offers to shorten a time if enough of it would remain, and the other remedy.
+
+    Beside an outdated sbd, the command set refuses each change of the times.
+    """
     ms = most_ms - 1000 * ROOM_S
+    can_shorten = bool(key) and ms >= 1000 * ROOM_S and not picture.has_outdated_sbd
     return (f"Run 'corosync-setup set {key}={ms}'. Or {other[0].lower()}{other[1:]}"
-            if key and ms >= 1000 * ROOM_S else other)
+            if can_shorten else other)
 
 
-def _shorter_device_or(watchdog_s: int, other: str) -> str:
-    times = device_times_ms(watchdog_s)
+def _shorter_device_or(picture: Picture, watchdog_s: int, other: str) -> str:
+    times = None if picture.has_outdated_sbd else device_times_ms(watchdog_s)
     return ("Run 'corosync-setup set quorum.device.timeout={} quorum.device.sync_timeout={}', and "
             "restart corosync-qdevice on each node.".format(*times) if times else other)
 
@@ -243,12 +251,13 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
     if rules.device and rules.sync_timeout_ms > 1000 * least_s:
         yield Danger("sbd and device", "sbd resets all nodes, because the device's sync_timeout "
                      f"exceeds SBD_WATCHDOG_TIMEOUT of {least_s} s. "
-                     + _shorter_device_or(least_s, longer))
+                     + _shorter_device_or(picture, least_s, longer))
     if "two_node" in rules.options:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
                      "as the other one stops. Run 'corosync-setup device add HOST'. Or run "
                      "'corosync-setup witness PATH'.")
-    remedy = _shorter_or("totem.silence_timeout", 1000 * least_s - rules.witness_ms, longer)
+    remedy = _shorter_or(picture, "totem.silence_timeout", 1000 * least_s - rules.witness_ms,
+                         longer)
     if rules.silence_ms >= 1000 * least_s:
         yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
                      f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
@@ -285,7 +294,8 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     if rules.device and rules.sync_timeout_ms > 1000 * least_s:
         yield Danger("sbd disk and device", "sbd resets each node that loses its disk, because the "
                      f"device's sync_timeout exceeds the disk's watchdog of {least_s} s. "
-                     + _shorter_device_or(least_s, "Give the disk a longer watchdog."), True)
+                     + _shorter_device_or(picture, least_s, "Give the disk a longer watchdog."),
+                     True)
     # No msgwait covers each such second fault, so only a chosen silence must leave room for one.
     silence_ms = 0 if rules.has_usual_times else rules.silence_ms
     patience_ms = picture.patience_ms if picture.patience_ms > rules.silence_ms else 0
@@ -303,7 +313,8 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
                       + " && ".join([*limit, "corosync-setup restart"]))
             yield Danger(f"sbd disk and {kind}", f"A resource can run twice, because with {cause} "
                          "a node that loses the network and sbd's disk outlives msgwait of "
-                         f"{msgwait_s} s. " + _shorter_or(key, most_ms, longer), kind == "patience")
+                         f"{msgwait_s} s. " + _shorter_or(picture, key, most_ms, longer),
+                         kind == "patience")
     if picture.fences and (limit := _limit_lines(picture, msgwait_s + ROOM_S)):
         yield Danger("disk fence timeout", "Pacemaker may give each fence up, because msgwait of "
                      f"{msgwait_s} s does not fit into stonith-timeout. Run: {limit[0]}", True)
@@ -347,7 +358,7 @@ def triggered_by_leave(before: Picture, numbers: Collection[int]) -> Iterator[Da
     if not leaving or _lacking_sbd(before, leaving):
         return
     for each in _lacking_sbd(before, sorted(managers)):
-        yield Danger("sbd absent", f"{each.name} lacks sbd, so it is fenced when "
+        yield Danger("election without sbd", f"{each.name} lacks sbd, so it is fenced when "
                      f"Pacemaker elects a new DC. First run: ssh {each.name} systemctl enable sbd "
                      f"&& corosync-setup restart {each.name}")
 
@@ -356,18 +367,20 @@ def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Da
     """The same for the start of Pacemaker and sbd.  A picture has the times of sbd's files."""
     for each in _lacking_sbd(before, numbers):
         if not each.starts_sbd:
-            yield Danger("sbd absent", f"Pacemaker would exit on {each.name}, because "
-                         "stonith-watchdog-timeout is set. Configure and enable sbd there first.")
+            yield Danger("start without sbd", f"Pacemaker would exit on {each.name}, because "
+                         "stonith-watchdog-timeout is set. Configure sbd there, and run: "
+                         f"ssh {each.name} systemctl enable sbd")
     machines = [before.machines[number] for number in numbers]
     if any(0 < before.wait_ms < 1000 * each.watchdog_s for each in machines):
         limit, wait = _wait_lines(before, before.watchdogs_s[-1])
-        yield Danger("watchdog fence", "Pacemaker would exit, because it waits less than "
-                     "SBD_WATCHDOG_TIMEOUT. Lower that again, or first run on a node with "
-                     "Pacemaker: " + " && ".join([*limit, *wait]))
+        yield Danger("start with short wait", "Pacemaker would exit, because it waits less than "
+                     "SBD_WATCHDOG_TIMEOUT. Restore the previous SBD_WATCHDOG_TIMEOUT. Or run on a "
+                     "node with Pacemaker: " + " && ".join([*limit, *wait]))
     elif any(each.sbd == "outdated" for each in machines):
         of_times = [*(_of_sbd(before) if before.watchdogs_s else ()), *_of_sbd_disk(before)]
-        yield from (each for each in of_times
-                    if not each.is_mild and each.kind != "sbd and two_node")
+        yield from (Danger("start with unsafe times",
+                           f"The start would activate changed times of sbd: {each.text}")
+                    for each in of_times if not each.is_mild and each.kind != "sbd and two_node")
 
 
 def _of_pacemaker(picture: Picture) -> Iterator[Danger]:

@@ -199,7 +199,7 @@ class Resources:
             new = after._find(name)
             if new.is_managed and (stuck := leaving.intersection(new.running)):
                 unmanaged = sorted({each for each, _ in self._unmanaged})
-                yield Danger(f"endless stop {name}", f"Pacemaker could not stop on "
+                yield Danger(f"blocked stop {name}", f"Pacemaker could not stop on "
                              f"{_listed(stuck)}, because {name} has to wait for another resource."
                              + f" End the maintenance of {', '.join(unmanaged)}." * bool(unmanaged))
             # judge.py reports a cluster that has no node for any resource.

@@ -162,8 +162,8 @@ class Join(Step):
             if number in self.starting or not before.machines[number].manages]))
         for number, host in self.starting.items():
             if before.machines[number].disk_s == DISK_UNKNOWN:
-                found.append(Danger("sbd disk unknown", f"{host.name} cannot read the disk of sbd, "
-                                    "so sbd would not start."))
+                found.append(Danger("start without sbd disk", f"{host.name} cannot read the disk "
+                                    "of sbd, so sbd would not start."))
             if plan.cluster.found[number].text("file") != host.text:
                 found.append(Danger("edited", f"corosync.conf on {host.name} has changed since "
                                     "the command checked it."))

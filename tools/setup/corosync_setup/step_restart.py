@@ -39,8 +39,8 @@ class Restart(Join):
         is_alone = pacemaker.running(list(plan.members(after).values())) == [self.host]
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
         if missing and is_alone:
-            found.append(Danger("fence of", f"Pacemaker runs only on {self.host.name}, and would "
-                                f"fence {missing} at its start."))
+            found.append(Danger("restart that fences", f"Pacemaker runs only on {self.host.name}, "
+                                f"and would fence {missing} at its start."))
         return found
 
     def act(self, plan: Plan) -> None:
