@@ -255,7 +255,7 @@ def add(options: Options, run: Run) -> str:
         run.keep()
     try:
         load.verify(plan)
-        qdevice.follow(run, file, [*others, host], plan.members(plan.state).values())
+        qdevice.follow(run, file, [*others, host], plan.members(plan.state).values(), plan.launched)
         for vote in votes:
             _vote_give(plan, files, vote)
     except (Failure, KeyboardInterrupt) as error:

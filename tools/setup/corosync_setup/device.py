@@ -144,22 +144,6 @@ def _qnetd_use(cluster: Cluster, qnetd: Qnetd, address: str, run: Run) -> dict[s
     return {"host": address, "port": port, "tls": "required" if authority else "off"}
 
 
-class DeviceLoad(Load):
-    """A new device raises the quorum at once, so a failed node must not delay its start."""
-
-    started: Collection[Host] = ()
-
-    def act(self, plan: Plan) -> None:
-        assert self in plan.confirmed
-        super().act(plan)
-        self.started = hosts = [host for number, host in plan.members(plan.state).items()
-                                if number in plan.in_use and not plan.in_use[number].has_device]
-        # In a rollback, the votes are needed until the old files have been reloaded.
-        plan.run.way_back[:0] = [(host, "device_service", ("stop",)) for host in hosts
-                                 if not plan.run.dry]
-        plan.run.do(f"start {qdevice.UNIT}", hosts, ("device_service", "restart"))
-
-
 def _apply(plan: Plan, load: Load) -> None:
     changes_show(plan.run, load.file.host.text, load.file.text)
     plan.do(load)
@@ -188,8 +172,7 @@ def add(options: Options, run: Run) -> str:
                           + options.line("restart"))
     plan = Plan(cluster, run)
     present, times = plan.present, _times(plan.present)
-    load = DeviceLoad({number: _with(file, net, times)
-                       for number, file in cluster.numbered().items()})
+    load = Load({number: _with(file, net, times) for number, file in cluster.numbered().items()})
     if _missing(cluster, running) and load.costs_quorum(present):
         raise Failure("The cluster would have no quorum until the device votes. First start "
                       f"{_missing(cluster, running)}, or use 'corosync-setup remove'.")
@@ -202,10 +185,10 @@ def add(options: Options, run: Run) -> str:
     load.files = _files(cluster, lambda file: _with(file, net, times))
     try:
         _apply(plan, load)
-        qdevice.start(run, hosts, [host for host in running.values() if host not in load.started])
+        qdevice.start(run, hosts, [host for host in running.values() if host not in plan.launched])
         qdevice.votes_await(run, list(running.values()))
     except (Failure, KeyboardInterrupt) as error:
-        _rollback_check(run, load.started, error)
+        _rollback_check(run, plan.launched, error)
         raise
     return f"The quorum device on {qnetd.name} votes."
 
@@ -237,12 +220,7 @@ def remove(options: Options, run: Run) -> str:
     run.do(f"stop {qdevice.UNIT}",
            [host for host in qdevice.having(hosts, "active") if host not in running.values()],
            ("device_service", "stop"), ("device_service", "start"))
-    try:
-        _apply(plan, load)
-    finally:
-        # A reload ends the devices, so they start again after the reload of the way back.
-        run.way_back[:0] = [(host, "device_service", ("start",)) for host in running.values()
-                            if run.way_back and cluster.files[host].has_device]
+    _apply(plan, load)
     run.keep()
     try:
         qdevice.retire(run, hosts)

@@ -14,14 +14,14 @@ import tempfile
 from base64 import b64decode, b64encode
 from contextlib import suppress
 from pathlib import Path
-from typing import Container
+from typing import Collection, Container
 
 from . import Failure
 from .agent import Agent, Requests, command, file_write, must
 from .host import CONNECT_S, Host, call_all
 from .judge import Picture
 from .qnetd import AUTHORITY, Qnetd
-from .run import Run, names, until
+from .run import Run, names, say, until
 from .settings import Settings
 
 UNIT = "corosync-qdevice"
@@ -136,6 +136,34 @@ def certificates_copy(run: Run, source: Host, hosts: list[Host]) -> None:
         host.call("device_write", source.call("device_read"))
 
 
+def certificates_share(run: Run, source: Host, hosts: list[Host]) -> None:
+    """Certificates with which a device votes are better than those of the source."""
+    voting = having(hosts, "votes")
+    for holder in (having(voting, "certified") or having([source, *hosts], "certified"))[:1]:
+        certificates_copy(run, holder, [host for host in hosts if host not in voting
+                                        and host.call("device_read") != holder.call("device_read")])
+
+
+def launch(run: Run, hosts: list[Host]) -> list[Host]:
+    """Starts the devices at once, whichever host fails.  Returns the hosts that have not failed."""
+    errors: dict[Host, Failure] = {}
+    asked = run.step(f"start {UNIT}", hosts)
+    for host in asked:
+        try:
+            host.send("device_service", "restart")
+        except Failure as error:
+            errors[host] = error
+    for host in asked:
+        try:
+            if host not in errors:
+                host.answer()
+        except Failure as error:
+            errors[host] = error
+    for host in errors:
+        say(f"Warning: {UNIT} has not started on {host.name}. {errors[host]}")
+    return [host for host in hosts if host not in errors]
+
+
 def start(run: Run, hosts: list[Host], running: Container[Host]) -> None:
     """The unit would also start corosync, so it is only enabled where that does not run."""
     run.do(f"enable {UNIT}", having(hosts, "enabled", False), ("device_service", "enable"),
@@ -182,17 +210,20 @@ def loss_text(present: Picture) -> str:
                                                                 and not _votes(present))
 
 
-def follow(run: Run, file: Settings, hosts: list[Host], running: Container[Host]) -> None:
+def follow(run: Run, file: Settings, hosts: list[Host], running: Collection[Host],
+           launched: list[Host]) -> None:
     """Gives the device of the file to the hosts that lack it."""
     if not file.has_device:
         return
     installed_check(hosts)
-    voting = having(hosts, "votes")
-    for source in (having(voting, "certified") or having([file.host, *hosts], "certified"))[:1]:
-        certificates_copy(run, source, [host for host in hosts if host not in voting
-                                        and host.call("device_read") != source.call("device_read")])
-    start(run, hosts, running)
-    if voting:
-        votes_await(run, [host for host in hosts if host in running])
-    else:
-        run.advice.append("The quorum device did not vote. See 'corosync-setup status'.")
+    has_voted = bool(having(hosts, "votes"))
+    certificates_share(run, file.host, hosts)
+    start(run, hosts, [host for host in running if host not in launched])
+    if has_voted or launched:
+        try:
+            return votes_await(run, [host for host in hosts if host in running])
+        except Failure:
+            # A device that has never voted must not keep the command from its other work.
+            if has_voted:
+                raise
+    run.advice.append("The quorum device did not vote. See 'corosync-setup status'.")

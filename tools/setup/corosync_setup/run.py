@@ -15,6 +15,7 @@ from .settings import Settings
 
 MEMBERS_PATIENCE_S = 30
 SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
+Action = tuple[Host, str, tuple[object, ...]]       # a request with its arguments
 
 
 def say(text: str, error: bool = False) -> None:
@@ -45,7 +46,7 @@ class Run:
     def __init__(self, dry: bool) -> None:
         self.dry = dry
         self.advice: list[str] = []     # what is left to the administrator after a success
-        self.way_back: list[tuple[Host, str, tuple[object, ...]]] = []
+        self.way_back: list[Action] = []
         self.has_kept = False
 
     def step(self, text: str, hosts: list[Host]) -> list[Host]:

@@ -11,7 +11,7 @@ import time
 from dataclasses import dataclass, field
 from typing import Collection
 
-from . import Failure, fallback_names, host_names
+from . import Failure, fallback_names, host_names, qdevice
 from .addresses import End
 from .cluster import node_names
 from .host import Host, call_all
@@ -19,7 +19,7 @@ from .judge import Danger, Picture
 from .paths import Network
 from .picture import rules_of
 from .rules import Rules
-from .run import names, say
+from .run import Action, Run, names, say
 from .settings import Settings
 from .step_join import STOP_ALL, renaming_check
 from .steps import Plan, Step, forcible
@@ -100,6 +100,12 @@ class Load(Step):
                               f"corosync runs as node {lost[0].id}. Use 'corosync-setup remove', "
                               "or stop it there.")
 
+    def _device_gainers(self, plan: Plan, nodes: Collection[int]) -> list[Host]:
+        """Returns the hosts whose daemons would get a quorum device from the reload."""
+        lacking = [number for number, old in plan.in_use.items() if not old.has_device]
+        return [file.host for number, file in self.files.items() if number in nodes
+                and number in lacking and file.has_device and file.host not in plan.launched]
+
     def _changed_ends(self, plan: Plan, olds: dict[int, Settings]) -> set[End]:
         changed: set[End] = set()
         for number, old in olds.items():
@@ -156,6 +162,7 @@ class Load(Step):
             self._absence_check(plan, current[0])
         self._nodes_check(plan, olds)
         self._keys_check(plan, members)
+        qdevice.installed_check(self._device_gainers(plan, self.files))
         renaming_check(plan, current[0], self.file)
         with forcible(plan.force):
             names_check(current[0], self.file)
@@ -188,26 +195,49 @@ class Load(Step):
     def prepare(self, plan: Plan) -> None:
         plan.run.texts_write({file.host: file.text for file in self.files.values()}, self.mode)
 
-    def act(self, plan: Plan) -> None:
-        """One node reloads its whole partition.  In a rollback, the reload follows all files."""
-        assert self in plan.confirmed
-        run, reloaded = plan.run, set()
-        hosts: dict[int, Host] = {number: file.host for number, file in self.files.items()
-                                  if number in plan.state.members}
+    def _rollback_note(self, plan: Plan, hosts: list[Host], gainers: list[Host]) -> None:
+        """In a rollback, the reload follows all files, and each node may be a partition.
+
+        The devices then follow the restored files.
+        """
+        actions: list[Action] = []
+        for host in hosts:
+            had_device = host in plan.cluster.files and plan.cluster.files[host].has_device
+            may_be_idle = host in gainers or not self.file.has_device
+            actions.append((host, "reload", ()))
+            if had_device and may_be_idle:
+                actions.append((host, "device_service", ("start",)))
+            elif host in gainers:
+                actions.append((host, "device_service", ("stop",)))
+        plan.run.way_back[:0] = reversed(actions)
+
+    def _reload(self, run: Run, hosts: dict[int, Host]) -> None:
+        """One node reloads its whole partition."""
+        reloaded: set[int] = set()
         is_split = self.merges and self.outside
         partitions = ([members for members, _ in call_all([*hosts.values()], "status")]
                       if is_split else [[*hosts]] * len(hosts))
         for (number, host), partition in zip(hosts.items(), partitions):
             is_due = number not in reloaded
             reloaded.update(partition)
-            if is_due:
-                run.step("reload the cluster", [host])
-            if run.dry:
-                continue
-            # After a failed move, each node may be a partition.
-            run.way_back[:0] = [(host, "reload", ())] * (is_due or self.merges)
-            if is_due:
+            if is_due and run.step("reload the cluster", [host]):
                 host.call("reload")
+
+    def act(self, plan: Plan) -> None:
+        """A new device raises the quorum at once, so a failed node must not delay its start.
+
+        This machine comes first, because the command cannot lose its connection.
+        """
+        assert self in plan.confirmed
+        hosts = {number: self.files[number].host for number in sorted(
+            self.files, key=lambda number: self.files[number].host is not plan.cluster.local)
+            if number in plan.state.members}
+        if gainers := self._device_gainers(plan, hosts):
+            qdevice.certificates_share(plan.run, self.file.host, [*hosts.values()])
+        if not plan.run.dry:
+            self._rollback_note(plan, [*hosts.values()], gainers)
+        self._reload(plan.run, hosts)
+        plan.launched += qdevice.launch(plan.run, gainers)
 
     def verify(self, plan: Plan) -> None:
         """A node that new paths have cut off stays a member until the others have excluded it."""

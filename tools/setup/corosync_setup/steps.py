@@ -71,6 +71,7 @@ class Plan:
         self.current_until = time.monotonic() + CURRENT_S
         self.checked: list[Step] = []
         self.confirmed: tuple[Step, ...] = ()
+        self.launched: list[Host] = []      # a Load has started their quorum device
         # What each running daemon uses, also one outside the cluster.
         self.in_use: dict[int, Settings] = {
             number: file for number in cluster.hosts

@@ -139,7 +139,7 @@ def sync(options: Options, run: Run) -> str:
     running = plan.members(plan.state)
     _advise(cluster, files, running, run)
     load.verify(plan)
-    qdevice.follow(run, source, hosts, running.values())
+    qdevice.follow(run, source, hosts, running.values(), plan.launched)
     qdevice.retire(run, [host for host in hosts if host in cluster.files
                          and cluster.files[host].has_device and not source.has_device])
     for node in gone.values():
