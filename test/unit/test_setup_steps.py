@@ -13,9 +13,8 @@ from unittest.mock import MagicMock, patch
 sys.dont_write_bytecode = True
 PACKAGE = Path(__file__).resolve().parents[2] / "tools/setup/corosync_setup"
 sys.path.insert(0, str(PACKAGE.parent))
-from corosync_setup import Failure, device, main, steps  # noqa: E402
+from corosync_setup import Failure, main, steps  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
-from corosync_setup.host import Unreachable  # noqa: E402
 from corosync_setup.judge import Machine, Picture  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
@@ -35,7 +34,7 @@ def constants(nodes):
 def sends_request(node):
     """The name of a request is the first text in the arguments of a call, or in a tuple there."""
     if not isinstance(node, ast.Call) or not re.search(
-            r"(\b|_)(call|call_all|call_anew|send|do|append|insert)$", ast.unparse(node.func)):
+            r"(\b|_)(call|call_all|attempt|send|do|append|insert)$", ast.unparse(node.func)):
         return False
     lists = [node.args, *(each.elts for each in node.args if isinstance(each, ast.Tuple))]
     return any(next(filter(None, constants(each)), None) in REQUESTS for each in lists)
@@ -85,16 +84,6 @@ class Structure(unittest.TestCase):
         for kind in subclasses(steps.Step):
             with self.subTest(kind), self.assertRaises(AssertionError):
                 kind.act(object(), MagicMock(confirmed=()))
-
-    def test_a_new_device_is_rolled_back_on_all_nodes_or_none(self):
-        run, hosts = Run(False), [MagicMock(), MagicMock()]
-        run.way_back.append((hosts[0], "reload", ()))
-        device._rollback_check(run, hosts, Failure("Why."))
-        self.assertTrue(run.way_back)
-        hosts[1].call.side_effect = Unreachable()
-        with self.assertRaisesRegex(Failure, "Why.\nThe device stays"):
-            device._rollback_check(run, hosts, Failure("Why."))
-        self.assertFalse(run.way_back)
 
 
 def picture(*members, answers=None):

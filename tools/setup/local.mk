@@ -35,7 +35,8 @@ dist_setupmodules_DATA += tools/setup/corosync_setup/fencing.py \
 dist_setupmodules_DATA += tools/setup/corosync_setup/witness.py \
 	tools/setup/corosync_setup/witness_advice.py tools/setup/corosync_setup/witness_node.py \
 	tools/setup/corosync_setup/witness_kinds.py tools/setup/corosync_setup/witness_state.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/scheduler.py
+dist_setupmodules_DATA += tools/setup/corosync_setup/scheduler.py \
+	tools/setup/corosync_setup/rollback.py
 dist_setupmodules_DATA += tools/setup/corosync_setup/workload.py \
 	tools/setup/corosync_setup/replicas.py tools/setup/corosync_setup/resources.py \
 	tools/setup/corosync_setup/node_state.py

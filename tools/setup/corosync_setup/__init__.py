@@ -55,6 +55,7 @@ name and no key is ever part of a command line of a shell.
     step_join       a daemon starts
     step_restart    both in one job
     step_load       the daemons reload
+    rollback        whether a change of the voters may be rolled back
     units           the state of the services in systemd
     loaded          the configuration that a daemon has loaded
     forecast        the daemon's answers about quorum

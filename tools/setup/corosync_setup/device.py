@@ -8,18 +8,18 @@ it.  So both commands demand that the running nodes have quorum without the devi
 from __future__ import annotations
 
 import re
-from typing import Callable, Collection
+from typing import Callable
 
 from . import Failure, network, probe, qdevice
 from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check, node_names, pair_note
 from .edit import Text
-from .host import Host, Unreachable, call_all
+from .host import Host, call_all
 from .judge import Picture, device_times_ms
 from .options import Commands, Options
 from .qnetd import Qnetd
 from .restart import pending
-from .run import Run, call_anew, reason, say
+from .run import Run, reason, say
 from .settings import WITNESS, Settings
 from .step_load import Load
 from .steps import Plan
@@ -149,17 +149,6 @@ def _apply(plan: Plan, load: Load) -> None:
     plan.do(load)
 
 
-def _rollback_check(run: Run, started: Collection[Host], error: BaseException) -> None:
-    """A node that missed the rollback would keep the device, and could get a second quorum."""
-    for host in started:
-        try:
-            call_anew(host, "status", ())
-        except Unreachable:
-            run.keep()
-            raise Failure(f"{reason(error)}\nThe device stays, because {host.name} may use it. Run "
-                          "the same command again when that node is back.") from None
-
-
 def add(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     net = {"algorithm": _algorithm(cluster.own, options.algorithm)}
@@ -183,13 +172,9 @@ def add(options: Options, run: Run) -> str:
     qnetd = Qnetd(options.host[0], options.user, options.places)
     net.update(_qnetd_use(cluster, qnetd, _address(cluster, qnetd, options.host[1]), run))
     load.files = _files(cluster, lambda file: _with(file, net, times))
-    try:
-        _apply(plan, load)
-        qdevice.start(run, hosts, [host for host in running.values() if host not in plan.launched])
-        qdevice.votes_await(run, list(running.values()))
-    except (Failure, KeyboardInterrupt) as error:
-        _rollback_check(run, plan.launched, error)
-        raise
+    _apply(plan, load)
+    qdevice.start(run, hosts, [host for host in running.values() if host not in plan.launched])
+    qdevice.votes_await(run, list(running.values()))
     return f"The quorum device on {qnetd.name} votes."
 
 

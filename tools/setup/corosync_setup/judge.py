@@ -115,8 +115,7 @@ class Picture:
         return replace(self.using(rules), key=key, machines=machines, events=events)
 
     def using(self, rules: Rules) -> Picture:
-        is_same = all(getattr(rules, name) == getattr(self.rules, name)
-                      for name in ("votes", "expected", "device", "options", "has_witness"))
+        is_same = rules.has_voters_of(self.rules)
         result = replace(self, rules=rules)
         return result if is_same else replace(result, quorate=None, needed=0)
 

@@ -36,6 +36,10 @@ class Rules:
     def total(self) -> int:
         return sum(self.votes.values()) + self.device
 
+    def has_voters_of(self, other: Rules) -> bool:
+        return all(getattr(self, name) == getattr(other, name)
+                   for name in ("votes", "expected", "device", "options", "has_witness"))
+
     def hears(self, other: Rules) -> bool:
         """Whether a node with this file reaches the nodes with the other one, on all its links."""
         return all(other.channel.get(key, value) == value for key, value in self.channel.items()

@@ -42,12 +42,19 @@ def until(seconds: float, what: str, faults_find: Callable[[], list[str]]) -> No
         time.sleep(min(1, 0.1 + waited / 10))
 
 
+def text_write(host: Host, text: str, mode: int | None) -> Action:
+    return host, "text_write", (text, mode or host.mode, host.text)
+
+
 class Run:
     def __init__(self, dry: bool) -> None:
         self.dry = dry
         self.advice: list[str] = []     # what is left to the administrator after a success
         self.way_back: list[Action] = []
         self.has_kept = False
+        # It begins a rollback, and may return a reason to omit the rest.
+        self.rollback_begin: Callable[[], str | None] | None = None
+        self.errors: dict[Host, Failure] = {}       # those of the rollback
 
     def step(self, text: str, hosts: list[Host]) -> list[Host]:
         """Returns the hosts on which the step is really to be done."""
@@ -83,7 +90,8 @@ class Run:
             host.call("parse", texts[host])
         for host in hosts:
             self.way_back.append((host, "text_write", (host.text, host.mode, host.text_before)))
-            host.call("text_write", texts[host], mode or host.mode, host.text)
+            _, request, arguments = text_write(host, texts[host], mode)
+            host.call(request, *arguments)
 
     def members_await(self, allowed: Collection[int], hosts: dict[int, Host], needs_quorum: bool
                       ) -> None:
@@ -106,21 +114,29 @@ class Run:
         """What has been done so far stays, also after a later failure."""
         self.has_kept |= bool(self.way_back)
         self.way_back.clear()
+        self.rollback_begin = None
+
+    def attempt(self, action: Action) -> Any:
+        """A request of a rollback.  Returns None after a failure, and gives up a lost host."""
+        host, request, arguments = action
+        if isinstance(self.errors.get(host), Unreachable):
+            return None
+        try:
+            return _call_anew(host, request, arguments)
+        except Failure as error:
+            say(f"corosync-setup: {error}", error=True)
+            self.errors[host] = error
+            return None
 
     def take_back(self) -> None:
         for number in SIGNALS:
             signal.signal(number, signal.SIG_IGN)
-        lost: list[Host] = []
-        complete = True
-        for host, request, arguments in reversed(self.way_back):
-            try:
-                if host not in lost:
-                    call_anew(host, request, arguments)
-            except Failure as error:
-                say(f"corosync-setup: {error}", error=True)
-                lost += [host] * isinstance(error, Unreachable)
-                complete = False
-        if not complete:
+        if obstacle := self.rollback_begin and self.rollback_begin():
+            say(obstacle, error=True)
+            return
+        for action in reversed(self.way_back):
+            self.attempt(action)
+        if self.errors:
             say("Not everything could be taken back. Run the same command again to complete the "
                 "change.", error=True)
         elif self.way_back:
@@ -128,10 +144,10 @@ class Run:
                 else "The old files are back.", error=True)
 
 
-def call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> None:
+def _call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> Any:
     """The failure may have been the loss of this connection."""
     try:
-        host.call(request, *arguments)
+        return host.call(request, *arguments)
     except Unreachable:
         host.connect()
-        host.call(request, *arguments)
+        return host.call(request, *arguments)

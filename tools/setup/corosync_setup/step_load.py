@@ -18,8 +18,9 @@ from .host import Host, call_all
 from .judge import Danger, Picture
 from .paths import Network
 from .picture import rules_of
+from .rollback import VoterChange
 from .rules import Rules
-from .run import Action, Run, names, say
+from .run import Action, Run, names, say, text_write
 from .settings import Settings
 from .step_join import STOP_ALL, renaming_check
 from .steps import Plan, Step, forcible
@@ -200,16 +201,25 @@ class Load(Step):
 
         The devices then follow the restored files.
         """
+        run, rules = plan.run, plan.state.rules
+        had_device = [host for host, old in plan.cluster.files.items() if old.has_device]
+        losers = [host for host in gainers if host not in had_device]
         actions: list[Action] = []
         for host in hosts:
-            had_device = host in plan.cluster.files and plan.cluster.files[host].has_device
             may_be_idle = host in gainers or not self.file.has_device
             actions.append((host, "reload", ()))
-            if had_device and may_be_idle:
-                actions.append((host, "device_service", ("start",)))
-            elif host in gainers:
+            if host in losers:
                 actions.append((host, "device_service", ("stop",)))
-        plan.run.way_back[:0] = reversed(actions)
+            elif host in had_device and may_be_idle:
+                actions.append((host, "device_service", ("start",)))
+        run.way_back[:0] = reversed(actions)
+        if not rules.has_voters_of(plan.before.rules):
+            # The device of this machine keeps the vote until the first reload, which is its own.
+            run.rollback_begin = VoterChange(
+                run, rules, {n: host for n, host in plan.hosts.items() if n in rules.votes},
+                {file.host: text_write(file.host, file.text, self.mode)
+                 for file in self.files.values()},
+                gainers, [host for host in losers if host is not plan.cluster.local]).withdraw
 
     def _reload(self, run: Run, hosts: dict[int, Host]) -> None:
         """One node reloads its whole partition."""
