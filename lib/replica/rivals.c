@@ -125,15 +125,24 @@ rivals_count_by_nodes(const struct round *round, const struct rules *rules)
 	return false;
 }
 
+static bool
+hello_backs(const struct hello *hello, const struct hello *log, const struct rules *rules)
+{
+	if (rules->nodes && hello_has(hello, HELLO_OUTDATED))
+		return false;
+	return hello_follows(hello, log) || hello_precedes(hello, log);
+}
+
 /* Its own voters may be those of a smaller cluster, so the present count decides. */
 static bool
-history_has_majority(const struct round *round, const struct hello *log, bool by_nodes)
+history_has_majority(const struct round *round, const struct hello *log, const struct rules *rules)
 {
+	const bool by_nodes = rivals_count_by_nodes(round, rules);
 	struct voters backers;
 
 	backers.count = 0;
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_follows(round->hello[i], log) || hello_precedes(round->hello[i], log))
+		if (hello_backs(round->hello[i], log, rules))
 			voters_add(&backers, by_nodes ? round->hello[i]->nodeid : i, 0, 0);
 	return 2 * backers.count > round_size(round);
 }
@@ -141,13 +150,11 @@ history_has_majority(const struct round *round, const struct hello *log, bool by
 bool
 rivals_yield(const struct round *round, const struct verdict *verdict)
 {
-	const bool by_nodes = rivals_count_by_nodes(round, verdict->rules);
-
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (!hello_fits(round->hello[i], verdict->source, true)
-		    && history_has_majority(round, round->hello[i], by_nodes))
+		    && history_has_majority(round, round->hello[i], verdict->rules))
 			return false;
-	return history_has_majority(round, verdict->elected, by_nodes);
+	return history_has_majority(round, verdict->elected, verdict->rules);
 }
 
 /* A restart has left it behind, and has kept all its entries.  An empty log proves nothing. */
