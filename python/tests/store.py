@@ -52,7 +52,7 @@ def snapshot() -> bytes:
 def restore(data: bytes) -> None:
     """Replace the state."""
     table.clear()
-    if b"unreadable" in data:
+    if os.environ.get("STORE_REJECTS", "unreadable").encode() in data:
         raise ValueError("This state cannot be read.")
     table.update(json.loads(data))
 

@@ -273,7 +273,8 @@ restore_run(struct group *group, const char *path)
 
 	if (fault != NULL)
 		fail("%s %s.", path, fault);
-	taker = *group_require(group);
+	/* The others keep their state until this program has read the backup. */
+	taker = *group_oldest(group, group_require(group));
 	right_require(group);
 	refusal_obey(restore_refusal(group, &backup, options.force));
 	saved = last_copy_save(group, &taker);

@@ -120,3 +120,18 @@ group_best(const struct group *group)
 			best = member;
 	return best;
 }
+
+const struct member *
+group_oldest(const struct group *group, const struct member *best)
+{
+	const struct member *oldest = best;
+
+	MEMBERS_FOREACH(member, group) {
+		const bool is_as_good = member->id != 0 && member_rank(member) == member_rank(best)
+		    && member->says[REPORT_ORIGIN] == best->says[REPORT_ORIGIN];
+
+		if (is_as_good && member->says[REPORT_VERSION] < oldest->says[REPORT_VERSION])
+			oldest = member;
+	}
+	return oldest;
+}

@@ -77,6 +77,8 @@ size_t group_ready_count(const struct group *group);
 size_t group_ready_nodes(const struct group *group, size_t counts[MEMBERS_MAX]);
 /* The replica whose word counts most.  NULL: none has answered. */
 const struct member *group_best(const struct group *group);
+/* The replica with the oldest program among those that are as good as `best`. */
+const struct member *group_oldest(const struct group *group, const struct member *best);
 bool member_is_ready(const struct member *member);
 /* It has left the others for good, and does not only stand at a failed command. */
 bool member_has_ended(const struct member *member);
