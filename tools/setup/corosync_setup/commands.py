@@ -239,7 +239,8 @@ def add(options: Options, run: Run) -> str:
         run.key_write({host: own}, secret)
     uidgid.copy(run, file.host, [host])
     witness.prepare(cluster, file, run)
-    members = sorted(plan.members(plan.present).values(), key=lambda h: h is not cluster.local)
+    members = dict(sorted(plan.members(plan.present).items(),
+                          key=lambda item: item[1] is not cluster.local))
     is_unused = not is_listed and not host.pacemaker
     with node_state.recorded_down(run, node, members, others) if is_unused else nullcontext():
         load.prepare(plan)

@@ -11,7 +11,8 @@ get the newest CIB, and its empty status section then replaces that of the clust
 from __future__ import annotations
 
 from contextlib import contextmanager, suppress
-from typing import Iterator
+from functools import partial
+from typing import Iterator, Mapping
 from xml.etree import ElementTree
 
 from . import Failure, pacemaker
@@ -34,21 +35,35 @@ def _delete(name: str) -> None:
         must("cibadmin", "--delete", f"--xpath={path}")
 
 
-def _create(number: int, name: str) -> None:
-    """The state comes first, because a configured node without one is fenced."""
+def _create(agent: Agent, number: int, name: str, members: list[int]) -> bool:
+    """The state comes first, because a configured node without one is fenced.
+
+    A member that is cut off changes only its own CIB, which would be the newest one at its next
+    start.  So the record is deleted if members go missing.  The last write changes nothing, and
+    returns when they have the others or are excluded.
+    """
     node = {"id": str(number), "uname": name}
-    for scope, entry in (("status", ElementTree.Element("node_state", {**node, **DOWN})),
-                         ("nodes", ElementTree.Element("node", node))):
-        must("cibadmin", "--create", f"--scope={scope}",
+    state = ElementTree.Element("node_state", {**node, **DOWN})
+    for action, scope, entry in (("--create", "status", state),
+                                 ("--create", "nodes", ElementTree.Element("node", node)),
+                                 ("--modify", "status", state)):
+        must("cibadmin", action, f"--scope={scope}",
              f"--xml-text={ElementTree.tostring(entry, encoding='unicode')}")
+        if set(members) - set(agent.joined()):
+            _delete(name)
+            return False
+    return True
 
 
 def requests(agent: Agent) -> Requests:
-    return {"node_state_create": _create, "node_state_delete": _delete}
+    return {"node_state_create": partial(_create, agent), "node_state_delete": _delete}
 
 
-def _record(manager: Host, node: Node) -> None:
-    """A node that Pacemaker knows by id or name may need fencing, so it is left alone."""
+def _record(manager: Host, node: Node, members: list[int]) -> bool:
+    """Returns False if members went missing, and nothing was recorded.
+
+    A node that Pacemaker knows by id or name may need fencing, so it is left alone.
+    """
     name = node.names[0]
     # An abandoned add may have left a record with another id.
     manager.call("node_state_delete", name)
@@ -56,22 +71,24 @@ def _record(manager: Host, node: Node) -> None:
     entries = cib.findall("configuration/nodes/node") + cib.findall("status/node_state")
     is_known = any(each.get("id") == str(node.id) or each.get("uname", "").lower() == name.lower()
                    for each in entries)
-    if not is_known:
-        manager.call("node_state_create", node.id, name)
+    return is_known or bool(manager.call("node_state_create", node.id, name, members))
 
 
 @contextmanager
-def recorded_down(run: Run, node: Node, members: list[Host], writers: list[Host]) -> Iterator[None]:
+def recorded_down(run: Run, node: Node, members: Mapping[int, Host], writers: list[Host]
+                  ) -> Iterator[None]:
     """Encloses the steps that give `writers` a file with a node that has never run resources."""
     name = node.names[0]
-    managers = run.step(f"tell Pacemaker that {name} is down", pacemaker.running(members)[:1])
+    managers = run.step(f"tell Pacemaker that {name} is down",
+                        pacemaker.running([*members.values()])[:1])
     try:
         try:
-            for manager in managers:
-                _record(manager, node)
+            is_stable = all(_record(manager, node, [*members]) for manager in managers)
         except Failure as error:
-            managers = []
+            managers, is_stable = [], True
             say(f"Warning: Pacemaker may fence {name} if this command is interrupted. {error}")
+        if not is_stable:
+            raise Failure("The cluster has just lost a member. Run the same command again.")
         yield
     except (Failure, KeyboardInterrupt):
         for manager in managers:
