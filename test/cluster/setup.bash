@@ -55,17 +55,21 @@ cluster_is()		# I...
 }
 
 # The command gets the signal at the moment when it announces the step.  With HOLD it waits there.
+# With PAUSE it gets no signal, and continues when /run/resume exists.
 interrupt()		# SIGNAL STEP ARGUMENT...
 {
 	in_machine "${at:-1}" python3 -IB - "$@" > "$work/out" 2>&1 <<- 'END'
-		import builtins, runpy, signal, sys, time
+		import builtins, os, runpy, signal, sys, time
 		name, step, *arguments = sys.argv[1:]
 		def print(text: str, **options: object) -> None:
 		    real_print(text, **options)
-		    if text.startswith(f"Step: {step}"):
-		        if name == "HOLD":
-		            time.sleep(600)
-		        signal.raise_signal(signal.Signals["SIG" + name])
+		    if not text.startswith(f"Step: {step}"):
+		        return
+		    for _ in range(6000 * (name in ("HOLD", "PAUSE"))):
+		        if name == "PAUSE" and os.path.exists("/run/resume"):
+		            return
+		        time.sleep(0.1)
+		    signal.raise_signal(signal.Signals["SIG" + name])
 		real_print, builtins.print = builtins.print, print
 		sys.argv[1:] = arguments
 		runpy.run_path("/usr/sbin/corosync-setup")
