@@ -109,6 +109,8 @@ mutant - "the runs behind the last meeting are dropped" "a fork" lineage \
     'run[0].end < lineage->met ? 0 : WIRE_RUNS / 2' '0'
 mutant - "a term is promised twice" "a promised term" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
+mutant - "an answer to an earlier round is not late" "a late answer" round \
+    ': head->term < round->term;' ': false;'
 mutant - "the first start does not wait for all nodes" "absent nodes" election \
     'round_count(round, HELLO_WHOLE) < round->hello_count' 'false'
 mutant - "voters are weighted without an absent one's support" "weights" election \
@@ -119,10 +121,10 @@ mutant - "an absent node leaves the tie to the newest voter" "weights" election 
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant 15 "the younger history wins" "majority" election \
+mutant 13 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
-mutant 15 "a start forgets that commands may have been applied" "skip" durable \
+mutant 3 "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
 REPLICA_MISTAKE=skip-rolled-back
 mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \
@@ -136,10 +138,13 @@ mutant 1 "each skip needs --force" "refusal" refusals \
 REPLICA_MISTAKE=crash
 mutant 1 "one record skips a command" "record" suspect \
     'return voters_are_majority(voters, count);' 'return count > 0;'
-mutant 2 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
+mutant 3 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
 mutant 1 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
+REPLICA_MISTAKE=missing
+mutant 140 "replicas start empty in spite of wait_if_lost" "loss" hello \
+    'core->settings.waits_if_lost && may_be_lost' 'false'
 REPLICA_MISTAKE=old-history
 mutant 1 "an empty replica ignores the history of its node" "loss" node_history \
     'return is_newcomer &&' 'return false &&'
@@ -165,7 +170,7 @@ mutant 4 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
 mutant 4 "the window of a transfer ignores the delay" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' 'NEVER'
-mutant 7 "the window of a transfer does not grow" "transfer" pace \
+mutant 2 "the window of a transfer does not grow" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
@@ -176,7 +181,7 @@ mutant 23 "a restore waits for all replicas" "restore" view \
 mutant 7 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
-mutant 9 "a restart goes on from the first answer" "loss" election \
+mutant 13 "a restart goes on from the first answer" "loss" election \
     'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
     'restarter != NULL ? round->hello[0] : best;'
 
@@ -226,14 +231,8 @@ mutant 34 "half of the nodes win a tie" "nodes" voters \
 REPLICA_KIND=1
 mutant 94 "an older replica blocks weighted voters" "progress" round \
     '!round->rules->nodes && round_elects_weighted(core)' 'false'
-REPLICA_KIND=3
-mutant 773 "a new replica starts empty while the old one is down" "one order" hello \
-    'core->settings.waits_if_lost && may_be_lost' 'false'
-REPLICA_KIND=2
 unset REPLICA_NODES
 REPLICA_LARGE=yes
-mutant 7300482 "an answer to an earlier round is not late" "rest|progress" round \
-    ': head->term < round->term;' ': false;'
 REPLICA_KIND=0
 mutant 4 "a late answer does not lengthen the next round" "rest|progress" round \
     'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
@@ -272,13 +271,13 @@ mutant 9 "a copy is confirmed without the absent voters" "one order" check \
     'most(voters->count, core->member_count)' 'core->member_count'
 mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
-mutant 1875 "a donor keeps no more entries during a dispute" "one order" core \
+mutant 112 "a donor keeps no more entries during a dispute" "one order" core \
     'core->is_undecided ? core->settings.dispute_keep_bytes : 0' '0'
 unset REPLICA_DISPUTE
 export REPLICA_ABSENCE=yes
-mutant 18 "a snapshot replaces one side of a dispute" "dispute" fetch \
+mutant 51 "a snapshot replaces one side of a dispute" "dispute" fetch \
     '!check_admits_snapshot(core)' 'false'
-mutant 27 "a directory forgets a dispute" "dispute" durable \
+mutant 87 "a directory forgets a dispute" "dispute" durable \
     'hello_has(&hello, HELLO_UNDECIDED)' 'false'
 unset REPLICA_ABSENCE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \

@@ -717,6 +717,26 @@ shared_link(void)
 	    "it drains between two heartbeats when 15 other transfers begin");
 }
 
+static void
+late_answer(void)
+{
+	struct core *core = &nodes[0].core;
+	uint64_t usual_ns;
+
+	scene_begin("a late answer", "");
+	nodes[2].lag_ms = UINT32_MAX;
+	meet("012", true);
+	usual_ns = core->round.patience_ns;
+	check(core->view.active, "a round ends without a slow member");
+	/* Its answer to that round comes only when the next one is open. */
+	nodes[2].misses = WIRE_ROUND;
+	nodes[2].core.round_due = false;
+	core->round_due = true;
+	messages_send(&nodes[0]);
+	messages_send(&nodes[2]);
+	check(core->round.open && core->round.patience_ns > usual_ns, "the next one waits longer");
+}
+
 int
 main(void)
 {
@@ -753,6 +773,7 @@ main(void)
 	interrupted_deployment(false);
 	interrupted_deployment(true);
 	shared_link();
+	late_answer();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);
