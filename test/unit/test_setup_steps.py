@@ -136,6 +136,12 @@ class Plans(unittest.TestCase):
         self.assertEqual(load.dangers(plan, picture(1, 2)), [])
         self.assertIn("n3 is a member now", load.dangers(plan, picture(1, 2, 3))[0].text)
 
+    def test_a_repeated_removal_does_not_wait_for_the_removed_node(self):
+        pair = Rules({1: 1, 2: 1}, spec="S")
+        load = Load({1: MagicMock()}, rules=pair, leavers=[3])
+        for known in RULES, pair:
+            self.assertEqual(load.pictures(picture(1, 2, 3).using(known))[-1].members, [1, 2])
+
     def test_only_a_daemon_outside_and_without_pacemaker_is_stopped(self):
         for members, seen, has_ended, stops in (((1, 2), [3], True, 1), ((1, 2), [3], False, 0),
                                                 ((1, 2), [1, 3], True, 0), ((), [3], True, 0)):

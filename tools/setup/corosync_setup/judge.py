@@ -105,12 +105,15 @@ class Picture:
         times = [each.watchdog_s or [*each.disk_s, 0][0] for each in self.machines.values()]
         return min(filter(None, times), default=0)
 
-    def loaded(self, rules: Rules, key: str | None = None) -> Picture:
-        """All machines that are reached get the files.  A deleted node is declared to be off."""
+    def loaded(self, rules: Rules, key: str | None = None, leavers: Iterable[int] = ()) -> Picture:
+        """All machines that are reached get the files.  A deleted node is declared to be off.
+
+        If a daemon does not show what it has loaded, `self.rules` may lack the leavers already.
+        """
         key = self.key if key is None else key
+        deleted = {*self.rules.votes, *leavers} - rules.votes.keys()
         machines = {number: replace(each, rules=rules, key=key) if each.is_reached else each
-                    for number, each in self.machines.items()
-                    if number in rules.votes or number not in self.rules.votes}
+                    for number, each in self.machines.items() if number not in deleted}
         events = self.events + (f"load={rules.spec}",) * bool(self.members)
         return replace(self.using(rules), key=key, machines=machines, events=events)
 

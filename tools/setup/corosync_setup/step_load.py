@@ -62,7 +62,7 @@ class Load(Step):
         source = max(self.files, key=lambda number: number in before.members)
         key = before.machines[source].key if self.key is None else self.key
         loaded = before.changed(self.newcomers, is_unclean=False).loaded(
-            self.rules or rules_of(self.file), key)
+            self.rules or rules_of(self.file), key, self.leavers)
         return [loaded, loaded.changed(self.outside if self.merges else (), is_member=True)]
 
     def _absence_check(self, plan: Plan, old: Settings) -> None:
