@@ -142,17 +142,6 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 }
 
 static void
-choice_explain(char text[REASON_BYTES], const struct round *round, const struct hello *best)
-{
-	const struct hello *rival = rival_find(round, best);
-
-	(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories, and no single "
-	    "majority decides. Start missing replicas, or choose one history: corosync-replicatool "
-	    "restart NAME --node ID", (unsigned int) least(best->nodeid, rival->nodeid),
-	    (unsigned int) most(best->nodeid, rival->nodeid));
-}
-
-static void
 flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round *round,
     uint64_t flag)
 {
@@ -162,6 +151,25 @@ flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round
 		if (hello_has(round->hello[i], flag))
 			missing_add(&flagged, round->hello[i]->nodeid);
 	missing_print(text, title, &flagged);
+}
+
+static void
+choice_explain(char text[REASON_BYTES], const struct round *round, const struct hello *best)
+{
+	const struct hello *rival = rival_find(round, best);
+	const unsigned int low = (unsigned int) least(best->nodeid, rival->nodeid);
+	const unsigned int high = (unsigned int) most(best->nodeid, rival->nodeid);
+	char nodes[NODES_TEXT_BYTES];
+
+	flagged_print(nodes, "Old directories", round, HELLO_OUTDATED);
+	if (nodes[0] != '\0')
+		(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories.%s Use "
+		    "the newer ones, or choose a history: corosync-replicatool restart NAME --node "
+		    "ID", low, high, nodes);
+	else
+		(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories, and no "
+		    "single majority decides. Start missing replicas, or choose one history: "
+		    "corosync-replicatool restart NAME --node ID", low, high);
 }
 
 static void
@@ -210,6 +218,8 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 	};
 	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
 	struct missing missing = { 0 };
+	const bool lacks_replicas = verdict->lacks == LACKS_EACH_NODE
+	    || verdict->lacks == LACKS_REPLICAS;
 	char nodes[NODES_TEXT_BYTES];
 
 	for (int set = NEW; set <= OLD && best != NULL; set++)
@@ -219,8 +229,12 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 			if (!node_has_answered(&core->round, core->nodes[i]))
 				missing_add(&missing, core->nodes[i]);
 	missing_print(nodes, "Missing", &missing);
-	(void) snprintf(text, REASON_BYTES, "%s%s%s", texts[verdict->lacks], nodes,
-	    remedy_find(core, verdict, &missing));
+	if (lacks_replicas && volumes_are_awaited(core))
+		(void) snprintf(text, REASON_BYTES, "No replica here has the earlier state.%s "
+		    "Start the others, and check that the volumes are mounted.", nodes);
+	else
+		(void) snprintf(text, REASON_BYTES, "%s%s%s", texts[verdict->lacks], nodes,
+		    remedy_find(core, verdict, &missing));
 }
 
 /* Prepares the reason for a wait after this round. */

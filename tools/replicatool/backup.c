@@ -302,7 +302,8 @@ restore_run(struct group *group, const char *path)
 		    "without --force when a command comes.");
 	if (restore_outcome(group, &taker) == RESTORED_UNKNOWN)
 		group_fail(group, "The replica that got the backup has stopped or left. Its "
-		    "program may be unable to read this state.");
+		    "program may be unable to read this state. Start it again, and check which "
+		    "state the group has.");
 	if (saved != NULL)
 		(void) unlink(saved);
 	printf("The replicas go on with the state that was saved at position %" PRIu64 ".\n",

@@ -115,8 +115,9 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	if (holder_refusal(group, newest) != NULL)
 		return holder_refusal(group, newest);
 	if (newest->says[REPORT_ORIGIN] == 0)
-		return "No replica that answers has a state. Restore a backup, or use --force to "
-		    "begin with the initial state of the program.";
+		return "No replica that answers has a state. Check that their volumes are mounted. "
+		    "If the state is lost, restore a backup, or use --force to begin with the "
+		    "initial state of the program.";
 	return NULL;
 }
 
