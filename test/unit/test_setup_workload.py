@@ -116,10 +116,12 @@ class Pacemaker21(Case):
 
     stopping = ""
     moves = True
+    is_constrained = False
 
-    def forecast(self, names: list[str]) -> dict[str, str]:
+    def forecast(self, names: list[str], has_constraints: bool) -> dict[str, str]:
         """Everything moves to a third node, except for the resource that stops."""
-        text = re.sub(rf'(<resource id="{self.stopping}"[^>]* role=)"\w+"', r'\1"Stopped"',
+        stopping = "" if self.is_constrained and not has_constraints else self.stopping
+        text = re.sub(rf'(<resource id="{stopping}"[^>]* role=)"\w+"', r'\1"Stopped"',
                       self.script[0]["resources"])
         return {"status": text.replace(f'"{names[0]}"', '"n3"') if self.moves else text}
 
@@ -173,7 +175,7 @@ class Pacemaker21(Case):
         self.stopping = "db"
         self.assertRegex(self.verdict(FAILED, [2]), "^refuse: .*db runs only on n2.*failed on n1")
         below_threshold = FAILED.replace('fail-count="1000000"', 'fail-count="1"')
-        self.assertRegex(self.verdict(below_threshold, [2]), "^warn: .*db runs only on n2")
+        self.assertRegex(self.verdict(below_threshold, [2]), "^refuse: .*db runs only on n2")
         self.stopping = "place"
         place = HEALTHY.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
         self.assertRegex(self.verdict(place, [1]), "^refuse: .*place runs only on n1")
@@ -182,7 +184,13 @@ class Pacemaker21(Case):
             self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
         maintained = re.sub('(name="n2"[^>]* maintenance=)"false"', r'\1"true"', HEALTHY)
         self.assertRegex(self.verdict(maintained, [1]), "^refuse: .*place .*standby of n2")
-        self.assertRegex(self.verdict(HEALTHY, [1]), "^warn: .*place .* on no other node")
+        self.assertRegex(self.verdict(HEALTHY, [1]), "^refuse: .*place .* health and capacity")
+        newcomer = HEALTHY.replace("<nodes>", '<nodes><node name="n4" id="4" type="member" '
+                                              'online="true" pending="true"/>')
+        self.assertRegex(self.verdict(newcomer, [1]), "^refuse: .*place .*Pacemaker on n4")
+        self.is_constrained = True
+        for state in HEALTHY, newcomer:
+            self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* its constraints")
         self.stopping = ""
         for state in HEALTHY, FAILED:
             self.assertEqual(self.verdict(state, [1]), "")
@@ -212,8 +220,8 @@ class Pacemaker21(Case):
                 (unscored, "^refuse: .*db is promoted only on n1.*no promotion score on n2"),
                 (failed, "\nrefuse: .*failed on n2"), (maintained, "^refuse: .*standby of n2"),
                 (unscored.replace("<status ", f"{ban}</bans><status "), "^warn: .*banned from n2"),
-                (HEALTHY, "^warn: .*on no other node"),
-                (HEALTHY.replace("master-db", "other"), "^warn: .*on no other node")):
+                (HEALTHY, "^refuse: .*on no other node"),
+                (HEALTHY.replace("master-db", "other"), "^warn: .*its constraints")):
             with self.subTest(expected), patch.object(self, "forecast", return_value=after):
                 self.assertRegex(self.verdict(state, [1]), expected)
 

@@ -251,8 +251,8 @@ def node_names(nodes: list[Node]) -> str:
 def pair_note(file: Settings) -> None:
     say("Note: With two_node, one node goes on alone. That needs fencing."
         if file.is_on("quorum.two_node") else "Note: Two nodes have quorum only while both run. A "
-        "witness or a quorum device lets one go on alone. So does --two-node, which needs a power "
-        "switch or sbd with a disk.")
+        "witness or a quorum device lets one go on alone. So does two_node, which needs a power "
+        "switch or sbd with a disk: corosync-setup set quorum.two_node=1")
 
 
 def equal_check(files: list[Settings]) -> None:

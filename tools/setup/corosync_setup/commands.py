@@ -269,8 +269,9 @@ def add(options: Options, run: Run) -> str:
             run.advice.append(f"The other nodes use sbd. Before Pacemaker starts on {host.name}, "
                               "configure sbd there in the same way, and run there: systemctl "
                               "enable sbd && systemctl stop corosync")
-        run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
-                          "to the fencing devices, and run there: systemctl enable --now pacemaker")
+        run.advice.append(f"Pacemaker now expects {host.name}, and until then cannot start a "
+                          "stopped resource on any node. Install it there, add the machine to the "
+                          "fencing devices, and run there: systemctl enable --now pacemaker")
     return f"{host.name} is node {node.id} of the cluster."
 
 

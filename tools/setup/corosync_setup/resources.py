@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Collection, Iterator
+from typing import Callable, Collection, Iterator
 from xml.etree.ElementTree import Element
 
 from .judge import Danger
@@ -80,6 +80,7 @@ class Resources:
         self.names = {node.get("id", ""): node.get("name", "") for node in nodes}
         self.online = {node.get("name", "") for node in nodes if _has(node, "online")
                        and not _has(node, "pending", "unclean", "shutdown")}
+        self.pending = {node.get("name", "") for node in nodes if _has(node, "pending")}
         self.standby = {node.get("name", "") for node in nodes if _has(node, "standby")}
         self.in_maintenance = bool(
             tree.findall("summary/cluster_options[@maintenance-mode='true']"))
@@ -193,8 +194,12 @@ class Resources:
                              f"{_listed(failed)}, so its other instances may not start again "
                              f"either. {CLEANUP}{name}", is_mild=True)
 
-    def forecast_dangers(self, after: Resources, leaving: set[str]) -> Iterator[Danger]:
-        """Compares this status with the one that the scheduler predicts without these nodes."""
+    def forecast_dangers(self, after: Resources, unconstrained: Callable[[], Resources],
+                         leaving: set[str]) -> Iterator[Danger]:
+        """Compares this status with the one that the scheduler predicts without these nodes.
+
+        `unconstrained` returns the prediction for a configuration without constraints.
+        """
         for name, old in self.all.items():
             new = after._find(name)
             if new.is_managed and (stuck := leaving.intersection(new.running)):
@@ -206,12 +211,16 @@ class Resources:
             elif old.is_fence_device or self.online - leaving <= self.standby:
                 continue
             elif old.running and not new.running:
-                yield self._stop_danger(name, leaving, is_demotion=False)
+                yield self._stop_danger(name, leaving, unconstrained, is_demotion=False)
             elif old.promoted and not new.promoted:
-                yield self._stop_danger(name, leaving, is_demotion=True)
+                yield self._stop_danger(name, leaving, unconstrained, is_demotion=True)
 
-    def _stop_danger(self, name: str, leaving: set[str], is_demotion: bool) -> Danger:
-        """Constraints are deliberate and lasting, so a stop that they cause is only a warning."""
+    def _stop_danger(self, name: str, leaving: set[str], unconstrained: Callable[[], Resources],
+                     is_demotion: bool) -> Danger:
+        """Constraints are deliberate and lasting, so a stop that they cause is only a warning.
+
+        Any other cause is refused, also an unknown one.
+        """
         resource = self.all[name]
         banned = resource.promotion_banned if is_demotion else resource.banned
         others = self.online - leaving - banned
@@ -229,10 +238,21 @@ class Resources:
         if needs_score and unscored:
             return Danger(f"last instance {name}", f"{text}, because it has no promotion score on "
                           f"{_listed(unscored)}. Wait until it has copied its data there.")
+        if not others:
+            return Danger(f"only instance {name}", f"{text}, because it is banned from "
+                          f"{_listed(banned)}.", is_mild=True)
+        # Without scores from its agent, only constraints promote a resource.
+        control = unconstrained()._find(name)
+        if control.promoted if needs_score else control.running:
+            return Danger(f"only instance {name}", f"{text}, because its constraints allow no "
+                          "other node.", is_mild=True)
+        if waiting := self.pending - leaving:
+            return Danger(f"last instance {name}", f"{text}. Start Pacemaker on "
+                          f"{_listed(waiting)} first, because a pending node can block starts.")
         verb = "promote" if is_demotion else "start"
-        reason = (f"it is banned from {_listed(banned)}" if not others
-                  else f"Pacemaker would {verb} it on no other node")
-        return Danger(f"only instance {name}", f"{text}, because {reason}.", is_mild=True)
+        return Danger(f"last instance {name}", f"{text}, because Pacemaker would {verb} it on no "
+                      "other node. Check the health and capacity of the nodes with: "
+                      "crm_simulate --live-check --show-scores --show-utilization")
 
     def unrecovered(self, before: Resources) -> dict[str, str]:
         """Describes each resource that has lost instances or roles.  It is free to move."""

@@ -29,8 +29,18 @@ def _shutdown_request(state: ElementTree.Element) -> None:
                            value=str(int(time.time())))
 
 
-def _simulate(names: list[str]) -> str:
+def _constraints_remove(cib: ElementTree.Element) -> None:
+    """An opt-in cluster would run nothing without them."""
+    for constraints in cib.iterfind("configuration/constraints"):
+        constraints.clear()
+    for option in cib.iterfind("configuration/crm_config//nvpair[@name='symmetric-cluster']"):
+        option.set("value", "true")
+
+
+def _simulate(names: list[str], has_constraints: bool) -> str:
     cib = ElementTree.fromstring(must("cibadmin", "--query"))
+    if not has_constraints:
+        _constraints_remove(cib)
     for state in cib.iterfind("status/node_state"):
         if state.get("uname") in names:
             _shutdown_request(state)
@@ -42,10 +52,10 @@ def _simulate(names: list[str]) -> str:
         return pacemaker.status_xml(CIB_file=str(after))
 
 
-def forecast(names: list[str]) -> dict[str, str]:
+def forecast(names: list[str], has_constraints: bool) -> dict[str, str]:
     """Runs on a host, and changes only a copy of the CIB.  Returns "status" or "error"."""
     try:
-        return {"status": _simulate(names)}
+        return {"status": _simulate(names, has_constraints)}
     except (Failure, OSError, ValueError, ElementTree.ParseError,
             subprocess.TimeoutExpired) as error:
         return {"error": str(error)}

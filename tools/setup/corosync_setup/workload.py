@@ -3,6 +3,7 @@
 """Protects what runs on top of the cluster: Pacemaker's resources and replica groups."""
 from __future__ import annotations
 
+import functools
 import subprocess
 import time
 from typing import Any, Callable, Collection, Mapping, NamedTuple
@@ -20,6 +21,10 @@ PROGRAM_S = 60      # a replica reconnects, or its program starts again
 GIVEN_UP_S = 2      # Pacemaker can be idle for a moment before it reacts to a failure
 CURRENT_S = 2       # an older observation is repeated before a node leaves
 QUIET_S = 10        # a longer wait is explained
+
+
+class ForecastError(Exception):
+    """crm_simulate has failed."""
 
 
 class Delay(NamedTuple):
@@ -109,13 +114,22 @@ class Workload:
         is_in_use = any(each.running for each in now.all.values())
         if not (names and is_in_use and self.observer):
             return []
-        answer = self.observer.call("workload_forecast", sorted(names))
-        if "error" in answer:
+        observer = self.observer
+
+        @functools.cache
+        def forecast(has_constraints: bool) -> Resources:
+            answer = observer.call("workload_forecast", sorted(names), has_constraints)
+            if "error" in answer:
+                raise ForecastError(answer["error"])
+            return pacemaker.status_parse(answer["status"])
+
+        try:
+            return list(now.forecast_dangers(forecast(True), lambda: forecast(False), names))
+        except ForecastError as error:
             has_services = any(names.intersection(each.running) for each in now.all.values()
                                if not each.is_fence_device)
             return [Danger("unchecked placement", "It was not checked where the resources would "
-                           f"run: {answer['error']}", is_mild=not has_services)]
-        return list(now.forecast_dangers(pacemaker.status_parse(answer["status"]), names))
+                           f"run: {error}", is_mild=not has_services)]
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
         """Returns the new dangers if these nodes are away at the same time."""
