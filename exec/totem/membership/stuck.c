@@ -147,6 +147,14 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	cs_assert(t->state == TOTEM_GATHER);
 }
 
+/* The sender's ring is later than any that this node has had or has begun to form.  After a pause,
+ * such a JOIN can be of any age. */
+static bool
+is_from_a_later_ring(const struct totem *t, const struct row *row)
+{
+	return row->ring.seq > t->ours->id.seq && row->ring.seq > t->forming->id.seq;
+}
+
 /* A member of the old ring says in its JOIN which members it accuses.  It noticed first and ended
  * the ring.  This node gives these members up too, once for each of them, because the JOIN may
  * still be repeated when their quarantine has ended.  If the frame did not reach this node either,
@@ -159,7 +167,7 @@ stuck_adopt(struct totem *t, uint32_t from)
 
 	cs_assert(t->state == TOTEM_GATHER);
 	if (row->state != TOTEM_GATHER || row->epoch <= t->peer[from].committed_epoch
-	    || !nodebits_has(mates, from))
+	    || !nodebits_has(mates, from) || is_from_a_later_ring(t, row))
 		return;
 	if (nodebits_has(&row->accused, SELF))
 		totem_notify(t, TOTEM_NOTICE_ACCUSED, t->peer[from].node_id, 0);
