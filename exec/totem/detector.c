@@ -69,8 +69,10 @@ detector_ask(struct totem *t, uint32_t slot)
 
 	if (peer->lease.releases > 0)
 		peer->lease.releases--;
-	if (peer->probe_stamp == 0)
+	if (peer->probe_stamp == 0) {
 		peer->probe_stamp = prng_u64(&t->prng);
+		peer->first_asked_ns = t->now_ns;
+	}
 	probe.stamp = peer->probe_stamp + ++peer->paths.answers.asked;
 	peer->asked_ns = t->now_ns;
 	stall_tell(t, slot, &probe);
@@ -174,12 +176,14 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	/* The answer to an earlier probe may have been on its way when the daemon died. */
 	const uint64_t closed_ns = answer->sent_ns < peer->closed_ns ? peer->closed_ns : 0;
 	const uint64_t number = answer->stamp - peer->probe_stamp;
+	const bool has_possible_time = answer->sent_ns >= peer->first_asked_ns
+	    && answer->sent_ns <= t->now_ns;
 
 	if (answer->sent_ns <= t->now_ns)
 		answers_take(&t->routing, &peer->paths.answers,
 		    (uint32_t) (answer->sent_ns / US_NS));
 	/* An answer to a probe that we did not send proves nothing. */
-	if (number - 1 >= peer->paths.answers.asked || answer->sent_ns > t->now_ns)
+	if (number - 1 >= peer->paths.answers.asked || !has_possible_time)
 		return;
 	peer->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer);

@@ -181,6 +181,7 @@ struct peer {
 	uint64_t confirmed_ns;	/* it is known to have lived and heard us then */
 	uint64_t asked_ns;	/* of our last probe */
 	uint64_t probe_stamp;	/* a probe adds its number to this */
+	uint64_t first_asked_ns;	/* the time of the first probe with that stamp */
 	struct wire_probe withheld;	/* its last probe, if that got no full promise */
 	enum standing standing;	/* only standing_set() changes it */
 	uint64_t sick_ns;	/* when its standing ceased to be good */

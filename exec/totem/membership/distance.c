@@ -14,6 +14,7 @@
 
 #define COMPANY_WAIT_NS		(10 * SEC_NS)	/* a near node may be about to start */
 #define TOKEN_ROUND_TRIPS	3u		/* must fit into the token timeout */
+#define TRIP_MAX_NS		(10 * SEC_NS)	/* or the token timeout, if that is longer */
 
 /* Whether the node must stay outside our ring at present.  Its line may be so slow that the token
  * would often be lost, or the members of our ring may be much nearer to each other than to this
@@ -66,6 +67,8 @@ distance_on_answer(struct totem *t, uint32_t slot, uint64_t sent_ns)
 		totem_notify(t, TOTEM_NOTICE_FAR, t->peer[slot].node_id, distance->round_trip_ns);
 }
 
+/* A node that resumes after a pause of any length answers the probes from before it.  No wait may
+ * grow with that. */
 uint64_t
 distance_wait_ns(const struct totem *t, const struct nodebits *set, uint64_t round_trips,
     uint64_t least_ns)
@@ -76,5 +79,6 @@ distance_wait_ns(const struct totem *t, const struct nodebits *set, uint64_t rou
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(set, slot))
 			trip_ns = ns_later(trip_ns, trip_estimate_ns(r, &t->peer[slot].paths));
+	trip_ns = ns_sooner(trip_ns, ns_later(TRIP_MAX_NS, t->timing.token_ns));
 	return ns_later(paced_ns(t, least_ns), round_trips * trip_ns);
 }
