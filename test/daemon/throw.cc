@@ -74,6 +74,10 @@ close_throws()
 		replica_dispatch(handle, CS_DISPATCH_ALL);
 		replica_status_get(handle, &status);
 	}
+	/* The library also wakes an idle leader every few seconds, to detect a hang.  Just after
+	 * that, only the committed command makes the descriptor readable. */
+	poll(&pending, 1, -1);
+	replica_dispatch(handle, CS_DISPATCH_ALL);
 	thrower = "apply";
 	replica_submit(handle, "x", 1, -1, nullptr);
 	poll(&pending, 1, -1);
