@@ -137,6 +137,7 @@ bool row_is_overdue(const struct totem *t, const struct row *row);
 void row_fill(struct totem *t, struct row *row, const struct wire_header *header,
     const struct wire_status *status);
 /* Whether the two rows differ in something that can change a decision. */
+bool row_has_moved_on(const struct totem *t, const struct row *row);
 bool row_news(const struct row *before, const struct row *row);
 bool peer_hears(const struct totem *t, uint32_t slot);
 bool peer_row_fresh(const struct totem *t, uint32_t slot);

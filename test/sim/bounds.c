@@ -213,6 +213,25 @@ day_end(struct run *run)
 
 /* --- a day --- */
 
+/* The daemon passes the verdict of its quorum engine to the ring, whose waits depend on it. */
+static void
+quorum_report(const struct run *run, const struct host *host)
+{
+	const uint64_t now_ns = host_clock(run->sim, host);
+	const struct totem_member *member;
+	uint32_t givers = 0;
+	size_t count;
+
+	if (run->day->has_no_provider || host->totem == NULL || host->paused)
+		return;
+	member = totem_members(host->totem, &count);
+	for (size_t i = 0; i < count; i++)
+		if (totem_lease_ns(host->totem, member[i].node_id) > now_ns)
+			givers |= 1u << (member[i].node_id - 1);
+	totem_standing(host->totem, 0,
+	    day_has_quorum(run->day, givers) ? TOTEM_QUORATE : TOTEM_INQUORATE);
+}
+
 /* The timing is that of a file with a quorum provider. */
 static void
 cluster_start(struct run *run, FILE *story)
@@ -252,6 +271,8 @@ run_play(struct run *run, const struct bad_day *day, uint32_t variant, FILE *sto
 	day_begin(run);
 	while (sim->now_ns < run->begun_ns + day->span_ns && sim->check.failed == 0) {
 		faults_step(run);
+		for (uint32_t i = 0; i < day->nodes; i++)
+			quorum_report(run, &sim->host[i]);
 		members_check(run);
 		flapping_check(run);
 		waits_check(run);

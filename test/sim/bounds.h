@@ -120,6 +120,7 @@ void verdict_print(const struct verdict *verdict, const char *prefix);
 struct bad_day bad_day_draw(uint64_t seed);
 struct bad_day bad_day_draw_flapping(uint64_t seed);
 struct bad_day bad_day_draw_overlap(uint64_t seed);
+struct bad_day bad_day_draw_return(uint64_t seed);
 
 /* bounds_script.c */
 /* Each line ends with `end`. */

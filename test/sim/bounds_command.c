@@ -12,8 +12,7 @@
 #include "test/sim/bounds.h"
 
 #define SEEDS		200u
-#define FLAPPING_SEEDS	30u
-#define OVERLAP_SEEDS	30u
+#define FAMILY_SEEDS	30u
 #define SCRIPTS		"test/sim/scenarios/bounds/*.day"
 #define EXIT_USAGE	2
 
@@ -22,12 +21,23 @@ static const char usage[] =
     "bounds FIRST COUNT             runs these seeds, and prints all their violations\n"
     "bounds --flapping FIRST COUNT  does so with days on which a node flaps\n"
     "bounds --overlap FIRST COUNT   does so with a slow, a flapping and a restarting node\n"
+    "bounds --return FIRST COUNT    does so with a node that returns during a slow change\n"
     "bounds SEED                    prints each event of one seed\n"
     "bounds --write SEED            prints the day of this seed as a script\n"
     "bounds --shrink FILE           prints a smaller script with the same worst violation\n"
     "bounds --play FILE [--draw N]  plays a script, or does so with other draws of the network\n"
     "bounds --story FILE [--draw N] also prints each event\n"
     "bounds --draws COUNT           plays all scripts with the draws from 1 to COUNT\n";
+
+static const struct family {
+	const char *option;
+	struct bad_day (*draw)(uint64_t seed);
+} families[] = {
+	{ "--flapping", bad_day_draw_flapping },
+	{ "--overlap", bad_day_draw_overlap },
+	{ "--return", bad_day_draw_return },
+	{ NULL, NULL },
+};
 
 static uint64_t
 number_of(const char *text)
@@ -192,8 +202,8 @@ main(int argc, char **argv)
 	if (argc == 1) {
 		uint64_t failed = seeds_run(bad_day_draw, 1, SEEDS, NULL);
 
-		failed += seeds_run(bad_day_draw_flapping, 1, FLAPPING_SEEDS, NULL);
-		failed += seeds_run(bad_day_draw_overlap, 1, OVERLAP_SEEDS, NULL);
+		for (const struct family *f = families; f->option != NULL; f++)
+			failed += seeds_run(f->draw, 1, FAMILY_SEEDS, NULL);
 		return failed + scripts_run(0, 0) > 0;
 	}
 	if (argc == 2 && strcmp(argv[1], "--help") == 0)
@@ -204,12 +214,9 @@ main(int argc, char **argv)
 		return !script_passes(argv[2], 0, prints_story);
 	if (argc == 3)
 		return option_run(argv[1], argv[2]);
-	if (argc == 4 && strcmp(argv[1], "--flapping") == 0)
-		return seeds_run(bad_day_draw_flapping, number_of(argv[2]), number_of(argv[3]),
-		    NULL) > 0;
-	if (argc == 4 && strcmp(argv[1], "--overlap") == 0)
-		return seeds_run(bad_day_draw_overlap, number_of(argv[2]), number_of(argv[3]),
-		    NULL) > 0;
+	for (const struct family *f = families; argc == 4 && f->option != NULL; f++)
+		if (strcmp(argv[1], f->option) == 0)
+			return seeds_run(f->draw, number_of(argv[2]), number_of(argv[3]), NULL) > 0;
 	if (argc == 5 && plays && strcmp(argv[3], "--draw") == 0)
 		return !script_passes(argv[2], number_of(argv[4]), prints_story);
 	(void) fputs(usage, stderr);

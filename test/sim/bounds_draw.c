@@ -364,3 +364,31 @@ bad_day_draw_overlap(uint64_t seed)
 		outages_shorten(&prng, &day);
 	return day;
 }
+
+/* One node is down, and starts when a member fails.  That member returns just after the verdict,
+ * while a slow one prolongs the change.  Three rings then merge, and often none has quorum. */
+struct bad_day
+bad_day_draw_return(uint64_t seed)
+{
+	struct prng prng = { seed * UINT64_C(0x589965cc75374cc3) };
+	struct bad_day day = { .seed = seed, .links = 1, .delay_ns = 100 * US_NS,
+	    .gap_ns = 300 * MS_NS, .nodes = seed % 4 == 0 ? 5 : 4, .change = CHANGE_STOP };
+	struct sickness sick = { .node = healthy_draw(&prng, &day) };
+	const uint64_t delay_ms = dice(&prng, 60, 400);
+
+	day.silence_ns = dice(&prng, 3000, 7000) * MS_NS;
+	day.bypass = dice_ppm(&prng, 300000);
+	sick.in.delay_ns = sick.out.delay_ns = delay_ms * MS_NS;
+	day.sick[day.sick_count++] = sick;
+	day.change_at_ns = 3 * SEC_NS;
+	day.down_ns = (1000 + 20 * delay_ms) * MS_NS;
+	sick = (struct sickness) { .node = healthy_draw(&prng, &day), .outages = 1 };
+	sick.outage = (enum outage) dice(&prng, OUTAGE_IN, OUTAGE_PAUSE);
+	sick.outage_at_ns = day.change_at_ns + day.down_ns + dice(&prng, 0, 300) * MS_NS
+	    - 200 * MS_NS;
+	sick.outage_ns = day.silence_ns + dice(&prng, 100, 300 + 3 * delay_ms) * MS_NS;
+	day.sick[day.sick_count++] = sick;
+	day.other = healthy_draw(&prng, &day);
+	day.span_ns = sick.outage_at_ns + sick.outage_ns + day.down_ns;
+	return day;
+}

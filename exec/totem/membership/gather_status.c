@@ -57,7 +57,7 @@ excluded(struct totem *t, uint32_t slot)
 	const struct row *row = &t->peer[slot].row;
 
 	return row->state == TOTEM_OPERATIONAL && nodebits_has(&t->ours->set, slot)
-	    && row->ring.seq > t->ours->id.seq && !nodebits_has(&row->ring_members, SELF);
+	    && row_has_moved_on(t, row);
 }
 
 /* A node that was given up has sent a JOIN or BEACON, so it lives.  A member of the ring counts

@@ -5,6 +5,15 @@
  */
 #include "exec/totem/internal.h"
 
+/* A half without quorum needs the other half, and must not choose among its members. */
+static bool
+outweighs(const struct totem *t, struct nodebits theirs, struct nodebits ours)
+{
+	if (peers_votes(t, theirs) != peers_votes(t, ours))
+		return peers_votes(t, theirs) > peers_votes(t, ours);
+	return t->quorum == TOTEM_INQUORATE && totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
+}
+
 /* We take such a ring as it is, because we cannot join it without that node. */
 bool
 peer_has_stronger_ring(const struct totem *t, uint32_t slot)
@@ -24,7 +33,7 @@ peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 		else if (!nodebits_has(&row->given_up, slot))
 			nodebits_add(&theirs, i);
 	}
-	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
+	return nodebits_count(&theirs) > 1 && outweighs(t, theirs, ours);
 }
 
 /* Such a node still asks for leases.  So each merge that fails would give it a new promise, for

@@ -112,3 +112,10 @@ peer_mutual(const struct totem *t, uint32_t slot)
 	return peer_row_fresh(t, slot) && peer_hears(t, slot)
 	    && nodebits_has(&t->peer[slot].row.hears, SELF);
 }
+
+/* The node is in a later ring than ours, which lacks this node. */
+bool
+row_has_moved_on(const struct totem *t, const struct row *row)
+{
+	return row->ring.seq > t->ours->id.seq && !nodebits_has(&row->ring_members, SELF);
+}

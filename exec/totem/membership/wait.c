@@ -9,6 +9,7 @@
 #define SETTLING_NS	(50 * MS_NS)	/* by then lost JOINs were repeated */
 #define INVITED_NS	(150 * MS_NS)
 #define ROUND_PAIR_NS	(2 * US_NS)
+#define RETRY_TRIPS	6u		/* to abort a COMMIT, and to meet a new node */
 
 struct wait
 wait_decide(unsigned int facts, uint64_t since_ns, const struct wait_spans *spans)
@@ -56,6 +57,21 @@ spans_of(const struct totem *t)
 	};
 }
 
+/* A slow member may have begun to form a ring just before a further node appeared. */
+static struct wait_spans
+spans_for(const struct totem *t, uint32_t slot, struct wait_spans spans)
+{
+	struct nodebits member = { { 0, 0 } };
+	uint64_t retry_ns;
+
+	if (!nodebits_has(&t->ours->set, slot))
+		return spans;
+	nodebits_add(&member, slot);
+	retry_ns = ns_sooner(distance_wait_ns(t, &member, RETRY_TRIPS, 0), spans.unfit_ns);
+	spans.settling_ns = ns_later(spans.settling_ns, retry_ns);
+	return spans;
+}
+
 void
 wait_renew(struct totem *t, struct nodebits set)
 {
@@ -70,12 +86,6 @@ is_most_of_ring(const struct totem *t, struct nodebits set)
 	const struct nodebits ring = t->ours->set;
 
 	return 2 * peers_votes(t, nodebits_and(set, ring)) > peers_votes(t, ring);
-}
-
-static bool
-is_in_later_ring(const struct totem *t, const struct row *row)
-{
-	return row->ring.seq > t->ours->id.seq && !nodebits_has(&row->ring_members, SELF);
 }
 
 /* A ring has nothing to lose if it has no quorum, or if most of it has restarted or gone on without
@@ -95,7 +105,7 @@ wait_yields(const struct totem *t)
 			return true;
 		if (wire_ring_id_none(&row->ring))
 			nodebits_add(&moved, slot);
-		else if (is_in_later_ring(t, row))
+		else if (row_has_moved_on(t, row))
 			moved = nodebits_or(moved, row->ring_members);
 	}
 	return is_most_of_ring(t, moved);
@@ -135,7 +145,7 @@ verdicts_weigh(const struct totem *t, uint32_t slot)
 		if (peer_is_sound(t, i) && !answers_are_worse(&t->peer[i].paths.answers,
 		    &t->peer[slot].paths.answers))
 			facts |= FACT_PARTED;
-		if (!is_in_later_ring(t, row) && t->peer[i].left_how != TOTEM_CAUSE_SILENT
+		if (!row_has_moved_on(t, row) && t->peer[i].left_how != TOTEM_CAUSE_SILENT
 		    && lease_is_ending(t, slot))
 			facts |= FACT_GONE;
 	}
@@ -154,7 +164,7 @@ facts_of(const struct totem *t, uint32_t slot, bool yields)
 		return peer->refused ? FACT_GONE
 		    : joined | (nodebits_has(&t->gather.foreign, slot) ? FACT_INVITED : 0);
 	if (yields || outdated_keeps_apart(t, slot) || report_keeps_apart(t, slot)
-	    || (peer->row.state == TOTEM_OPERATIONAL && is_in_later_ring(t, &peer->row)))
+	    || (peer->row.state == TOTEM_OPERATIONAL && row_has_moved_on(t, &peer->row)))
 		return FACT_INVITED | joined | verdicts_weigh(t, slot);
 	/* Beside an earlier version, no verdict ends the wait for a lossy member. */
 	return FACT_MATE | joined | verdicts_weigh(t, slot)
@@ -181,7 +191,9 @@ waits_look(struct totem *t)
 	for (uint32_t slot = 1; slot < t->peer_count && !gather->collects; slot++) {
 		const unsigned int facts = nodebits_has(&gather->proposal, slot) ? 0
 		    : facts_of(t, slot, yields);
-		const struct wait wait = wait_decide(facts, t->peer[slot].awaited_ns, &spans);
+		const struct wait_spans its = yields && (facts & FACT_JOINED) != 0
+		    ? spans_for(t, slot, spans) : spans;
+		const struct wait wait = wait_decide(facts, t->peer[slot].awaited_ns, &its);
 
 		if (wait.until_ns <= t->now_ns)
 			continue;
