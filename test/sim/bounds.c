@@ -213,10 +213,21 @@ day_end(struct run *run)
 
 /* --- a day --- */
 
+/* A device votes for only one half: here the one with the first healthy node. */
+static bool
+is_quorum(const struct run *run, uint32_t nodes)
+{
+	const uint32_t healthy = run_healthy(run), first = healthy & (0 - healthy);
+	const bool lacks_device = run->day->quorum == BAD_DEVICE && (nodes & first) == 0;
+
+	return (lacks_device ? day_has_majority : day_has_quorum)(run->day, nodes);
+}
+
 /* The daemon passes the verdict of its quorum engine to the ring, whose waits depend on it. */
 static void
-quorum_report(const struct run *run, const struct host *host)
+quorum_report(struct run *run, const struct host *host)
 {
+	struct client *client = &run->client[host->index];
 	const uint64_t now_ns = host_clock(run->sim, host);
 	const struct totem_member *member;
 	uint32_t givers = 0;
@@ -228,8 +239,8 @@ quorum_report(const struct run *run, const struct host *host)
 	for (size_t i = 0; i < count; i++)
 		if (totem_lease_ns(host->totem, member[i].node_id) > now_ns)
 			givers |= 1u << (member[i].node_id - 1);
-	totem_standing(host->totem, 0,
-	    day_has_quorum(run->day, givers) ? TOTEM_QUORATE : TOTEM_INQUORATE);
+	client->lacks_quorum = !is_quorum(run, givers);
+	totem_standing(host->totem, 0, client->lacks_quorum ? TOTEM_INQUORATE : TOTEM_QUORATE);
 }
 
 /* The timing is that of a file with a quorum provider. */
@@ -271,11 +282,11 @@ run_play(struct run *run, const struct bad_day *day, uint32_t variant, FILE *sto
 	day_begin(run);
 	while (sim->now_ns < run->begun_ns + day->span_ns && sim->check.failed == 0) {
 		faults_step(run);
-		for (uint32_t i = 0; i < day->nodes; i++)
-			quorum_report(run, &sim->host[i]);
 		members_check(run);
 		flapping_check(run);
 		waits_check(run);
+		for (uint32_t i = 0; i < day->nodes; i++)
+			quorum_report(run, &sim->host[i]);
 		sim_run_for(sim, TICK_NS);
 	}
 	waits_sum_check(run);

@@ -74,6 +74,7 @@ enum violation_kind {		/* the most severe first */
 	VIOLATION_PROMISE,
 	VIOLATION_HEALTHY_EXCLUDED,
 	VIOLATION_SICK_EXCLUDED,
+	VIOLATION_SICK_DROPPED,	/* the same in an outage, when its ring merges without quorum */
 	VIOLATION_HEALTHY_LEASE,
 	VIOLATION_LEASE_FROM_SICK,
 	VIOLATION_LEASE_FOR_SICK,

@@ -195,6 +195,7 @@ patient_look(const struct run *run, struct patient *patient)
 
 	if (ring_runs && !patient->lacks_lease && !patient->is_out) {
 		patient->has_relapsed = patient->has_held_up = patient->has_lost = false;
+		patient->was_dropped = false;
 		/* A longer lease is still on its way. */
 		patient->is_near_limit &= run->sim->now_ns
 		    <= patient->near_limit_ns + sickness_trip_ns(patient->sickness) + RESUME_NS;
@@ -338,11 +339,36 @@ exclusion_fail(struct run *run, uint32_t node, const struct ring *ring, uint32_t
 	int bound = run->day->loss_ppm != 0 ? 4 : 3;
 
 	if (patient_of(run, excluded) != NULL) {
-		kind = VIOLATION_SICK_EXCLUDED;
+		kind = patient_of(run, excluded)->was_dropped ? VIOLATION_SICK_DROPPED
+		    : VIOLATION_SICK_EXCLUDED;
 		bound = bound_of(run, other, excluded);
 	}
 	violation_note(run, kind, bound, 1u << excluded, "node %u goes on without node %u",
 	    node + 1, lost + 1);
+}
+
+static bool
+is_merge(const struct history *h, const struct ring *old, const struct ring *ring)
+{
+	for (size_t i = 0; i < ring->member_count; i++) {
+		const struct proc *proc = &h->proc[ring->member[i]];
+		size_t before = 0;
+
+		while (before < proc->period_count && &h->ring[proc->period[before].ring] != ring)
+			before++;
+		if (before == 0 || &h->ring[proc->period[before - 1].ring] != old)
+			return true;
+	}
+	return false;
+}
+
+/* A ring without quorum does not wait for a silent member when it can merge.  That violates bound 1
+ * too, but has its own name, so that it hides no other exclusion in a sweep. */
+static void
+drop_note(struct patient *lost)
+{
+	if (lost != NULL && lost->is_out)
+		lost->was_dropped = true;
 }
 
 /* No daemon that runs may be missing from the next ring. */
@@ -364,6 +390,8 @@ rings_check(struct run *run, uint32_t index)
 				continue;
 			run->is_excluded = true;
 			REACHED("a sick node is excluded");
+			if (run->client[index].lacks_quorum && is_merge(h, old, ring))
+				drop_note(patient_of(run, lost->host));
 			if (!pair_is_excused(run, index, lost->host))
 				exclusion_fail(run, index, ring, lost->host);
 		}
@@ -418,6 +446,8 @@ lease_fail(struct run *run, uint32_t holder, uint32_t giver)
 		kind = VIOLATION_LEASE_FROM_SICK;
 		node = giver;
 	}
+	if (patient_of(run, node) != NULL && patient_of(run, node)->was_dropped)
+		kind = VIOLATION_SICK_DROPPED;
 	violation_tick(run, violation_note(run, kind, bound_of(run, holder, giver), 1u << node,
 	    "node %u has no lease from node %u", holder + 1, giver + 1));
 }

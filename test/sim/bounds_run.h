@@ -26,6 +26,7 @@ struct client {
 	uint64_t ring_stall_ns;	/* of the others at its deadline, if it has just started */
 	struct probes probes[BAD_SICK_MAX];	/* at `sent_ns` */
 	size_t periods;		/* its rings that were checked */
+	bool lacks_quorum;	/* as its ring was told in the last tick */
 };
 
 struct patient {		/* a node with a sickness */
@@ -41,6 +42,7 @@ struct patient {		/* a node with a sickness */
 	uint64_t dropped_ns;	/* when its line last dropped a probe */
 	/* These faults in a long stall count until the node is a full member again. */
 	bool has_relapsed, has_held_up, has_lost, is_near_limit;
+	bool was_dropped;	/* by a merge without quorum; it counts for as long */
 	uint64_t near_limit_ns;	/* when a stall was last near the limit of a slow member */
 	uint64_t failures, failure_ns;	/* long waits that ended without it; the last one's start */
 	bool lacks_lease;	/* in this tick, as the holder or the giver */

@@ -15,6 +15,7 @@ static const char *const kind_names[VIOLATION_KINDS] = {
 	[VIOLATION_PROMISE] = "promise broken",
 	[VIOLATION_HEALTHY_EXCLUDED] = "healthy node excluded",
 	[VIOLATION_SICK_EXCLUDED] = "sick node excluded",
+	[VIOLATION_SICK_DROPPED] = "merge without quorum drops sick node",
 	[VIOLATION_HEALTHY_LEASE] = "no lease between healthy nodes",
 	[VIOLATION_LEASE_FROM_SICK] = "no lease from sick node",
 	[VIOLATION_LEASE_FOR_SICK] = "no lease for sick node",

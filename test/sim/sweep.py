@@ -22,7 +22,7 @@ RECENT_MS = 5000
 AVAILABILITY = re.compile(
     r"V14 liveness: |progress: |quorum: all nodes are there, and node \d+ has no quorum$"
     r"|bound \d: (wait too long|(no lease for|no lease from|bypass delays) sick node"
-    r"|sick node excluded),")
+    r"|sick node excluded|merge without quorum drops sick node|late recovery),")
 
 
 class Report:
