@@ -54,6 +54,8 @@ cluster_tests += test/cluster/setup_names.test test/cluster/setup_timeouts.test
 EXTRA_DIST += test/cluster/setup_pacemaker.test test/cluster/commands.test \
 	test/cluster/commands.bash
 cluster_tests += test/cluster/setup_replicas.test test/cluster/setup_resources.test
+cluster_tests += test/cluster/setup_placement.test
+EXTRA_DIST += test/cluster/setup_placement.py
 cluster_tests += test/cluster/matrix.test
 EXTRA_DIST += test/cluster/matrix.bash test/cluster/matrix_forced.bash \
 	test/cluster/matrix_cells.py test/cluster/matrix_model.py

@@ -118,9 +118,9 @@ class Pacemaker21(Case):
     moves = True
     is_constrained = False
 
-    def forecast(self, names: list[str], has_constraints: bool) -> dict[str, str]:
+    def forecast(self, names: list[str], is_ideal: bool) -> dict[str, str]:
         """Everything moves to a third node, except for the resource that stops."""
-        stopping = "" if self.is_constrained and not has_constraints else self.stopping
+        stopping = "" if is_ideal and not self.is_constrained else self.stopping
         text = re.sub(rf'(<resource id="{stopping}"[^>]* role=)"\w+"', r'\1"Stopped"',
                       self.script[0]["resources"])
         return {"status": text.replace(f'"{names[0]}"', '"n3"') if self.moves else text}
@@ -180,8 +180,6 @@ class Pacemaker21(Case):
         place = HEALTHY.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
         self.assertRegex(self.verdict(place, [1]), "^refuse: .*place runs only on n1")
         banned = BANNED.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
-        for state in BANNED, banned:
-            self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
         maintained = re.sub('(name="n2"[^>]* maintenance=)"false"', r'\1"true"', HEALTHY)
         self.assertRegex(self.verdict(maintained, [1]), "^refuse: .*place .*standby of n2")
         self.assertRegex(self.verdict(HEALTHY, [1]), "^refuse: .*place .* health and capacity")
@@ -189,6 +187,10 @@ class Pacemaker21(Case):
                                               'online="true" pending="true"/>')
         self.assertRegex(self.verdict(newcomer, [1]), "^refuse: .*place .*Pacemaker on n4")
         self.is_constrained = True
+        for state in BANNED, banned:
+            self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
+        self.assertRegex(self.verdict(newcomer, [1], "restart"), "\nrefuse: .*Pacemaker on n4")
+        self.assertNotIn("refuse", self.verdict(HEALTHY, [1], "restart"))
         for state in HEALTHY, newcomer:
             self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* its constraints")
         self.stopping = ""
@@ -222,7 +224,9 @@ class Pacemaker21(Case):
                 (unscored.replace("<status ", f"{ban}</bans><status "), "^warn: .*banned from n2"),
                 (HEALTHY, "^refuse: .*on no other node"),
                 (HEALTHY.replace("master-db", "other"), "^warn: .*its constraints")):
-            with self.subTest(expected), patch.object(self, "forecast", return_value=after):
+            ideal = after if "warn" in expected else {"status": self.shaped(HEALTHY)}
+            answers = patch.object(self, "forecast", side_effect=[after, ideal])
+            with self.subTest(expected), answers:
                 self.assertRegex(self.verdict(state, [1]), expected)
 
     def test_a_clone_that_has_failed_elsewhere(self) -> None:

@@ -67,6 +67,10 @@ def _listed(nodes: Collection[str]) -> str:
     return ", ".join(sorted(set(nodes))) or "no node"
 
 
+def _pending_advice(nodes: Collection[str]) -> str:
+    return f"Start Pacemaker on {_listed(nodes)} first, because a pending node can block starts."
+
+
 def second_copy(unmanaged: list[str], node: str) -> str:
     return (f"Pacemaker does not manage {', '.join(unmanaged)} on {node} now, and would later "
             "start a second copy.")
@@ -194,11 +198,11 @@ class Resources:
                              f"{_listed(failed)}, so its other instances may not start again "
                              f"either. {CLEANUP}{name}", is_mild=True)
 
-    def forecast_dangers(self, after: Resources, unconstrained: Callable[[], Resources],
+    def forecast_dangers(self, after: Resources, ideal: Callable[[], Resources],
                          leaving: set[str]) -> Iterator[Danger]:
         """Compares this status with the one that the scheduler predicts without these nodes.
 
-        `unconstrained` returns the prediction for a configuration without constraints.
+        `ideal` returns the prediction for a cluster in which only constraints limit placement.
         """
         for name, old in self.all.items():
             new = after._find(name)
@@ -211,48 +215,60 @@ class Resources:
             elif old.is_fence_device or self.online - leaving <= self.standby:
                 continue
             elif old.running and not new.running:
-                yield self._stop_danger(name, leaving, unconstrained, is_demotion=False)
+                yield self._stop_danger(name, new, ideal()._find(name), leaving)
             elif old.promoted and not new.promoted:
-                yield self._stop_danger(name, leaving, unconstrained, is_demotion=True)
+                yield self._stop_danger(name, new, ideal()._find(name), leaving)
 
-    def _stop_danger(self, name: str, leaving: set[str], unconstrained: Callable[[], Resources],
-                     is_demotion: bool) -> Danger:
+    def return_dangers(self, after: Resources, leaving: set[str]) -> Iterator[Danger]:
+        """Pacemaker starts no stopped instance until it has probed a pending node."""
+        waiting = self.pending - leaving
+        for name, old in self.all.items():
+            loses_instance = len(after._find(name).running) < len(old.running)
+            if waiting and loses_instance:
+                yield Danger(f"no restart {name}", f"The resource {name} might not start again "
+                             f"after the restart. {_pending_advice(waiting)}")
+
+    def _stop_danger(self, name: str, new: Resource, ideal: Resource, leaving: set[str]) -> Danger:
         """Constraints are deliberate and lasting, so a stop that they cause is only a warning.
 
         Any other cause is refused, also an unknown one.
         """
-        resource = self.all[name]
-        banned = resource.promotion_banned if is_demotion else resource.banned
+        old = self.all[name]
+        is_demotion = bool(new.running)
+        banned = old.promotion_banned if is_demotion else old.banned
         others = self.online - leaving - banned
         text = f"The resource {name} " + (
-            f"is promoted only on {_listed(resource.promoted)}, and would lose that role"
-            if is_demotion else f"runs only on {_listed(resource.running)}, and would stop")
+            f"is promoted only on {_listed(old.promoted)}, and would lose that role"
+            if is_demotion else f"runs only on {_listed(old.running)}, and would stop")
+        if not (ideal.promoted if is_demotion else ideal.running):
+            reason = ("its constraints allow no other node" if others
+                      else f"it is banned from {_listed(banned)}")
+            return Danger(f"only instance {name}", f"{text}, because {reason}.", is_mild=True)
+        # An agent sets the promotion score only once its instance runs.
+        started = set(new.running) - set(old.running) - banned
+        if started and old.configured == 1:
+            return Danger(f"only instance {name}", f"{text}, until its new instance on "
+                          f"{_listed(started)} has a promotion score.", is_mild=True)
+        return Danger(f"last instance {name}",
+                      text + self._obstacle(name, others, leaving, is_demotion))
+
+    def _obstacle(self, name: str, others: set[str], leaving: set[str], is_demotion: bool) -> str:
+        """Ends the sentence of a refusal with its likely cause.  This decides nothing."""
+        resource = self.all[name]
         if failed := resource.failed & others:
-            return Danger(f"last instance {name}", f"{text}, because it has failed on "
-                          f"{_listed(failed)}. {CLEANUP}{name}")
+            return f", because it has failed on {_listed(failed)}. {CLEANUP}{name}"
         if paused := (self.maintained | self.standby) & others:
-            return Danger(f"last instance {name}", f"{text}. End the maintenance or standby of "
-                          f"{_listed(paused)} first.")
-        needs_score = is_demotion and bool(resource.promotable)
+            return f". End the maintenance or standby of {_listed(paused)} first."
         unscored = others.intersection(resource.running) - resource.promotable
-        if needs_score and unscored:
-            return Danger(f"last instance {name}", f"{text}, because it has no promotion score on "
-                          f"{_listed(unscored)}. Wait until it has copied its data there.")
-        if not others:
-            return Danger(f"only instance {name}", f"{text}, because it is banned from "
-                          f"{_listed(banned)}.", is_mild=True)
-        # Without scores from its agent, only constraints promote a resource.
-        control = unconstrained()._find(name)
-        if control.promoted if needs_score else control.running:
-            return Danger(f"only instance {name}", f"{text}, because its constraints allow no "
-                          "other node.", is_mild=True)
+        if is_demotion and resource.promotable and unscored:
+            return (f", because it has no promotion score on {_listed(unscored)}. Wait until it "
+                    "has copied its data there.")
         if waiting := self.pending - leaving:
-            return Danger(f"last instance {name}", f"{text}. Start Pacemaker on "
-                          f"{_listed(waiting)} first, because a pending node can block starts.")
+            return f". {_pending_advice(waiting)}"
         verb = "promote" if is_demotion else "start"
-        return Danger(f"last instance {name}", f"{text}, because Pacemaker would {verb} it on no "
-                      "other node. Check the health and capacity of the nodes with: "
-                      "crm_simulate --live-check --show-scores --show-utilization")
+        return (f", because Pacemaker would {verb} it on no other node. Check for failed "
+                "resources, and check the health and capacity of the nodes with: "
+                "crm_simulate --live-check --show-scores --show-utilization")
 
     def unrecovered(self, before: Resources) -> dict[str, str]:
         """Describes each resource that has lost instances or roles.  It is free to move."""

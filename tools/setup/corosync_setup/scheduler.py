@@ -3,6 +3,7 @@
 """Asks Pacemaker's scheduler where the resources would run after nodes have shut down."""
 from __future__ import annotations
 
+import re
 import subprocess
 import tempfile
 import time
@@ -12,50 +13,74 @@ from xml.etree import ElementTree
 from . import Failure, pacemaker
 from .agent import must
 
+# These attributes of nodes and resources describe a fault or a maintenance.
+OBSTACLE = re.compile(r"standby|maintenance|is-managed|shutdown|terminate"
+                      r"|(#health|fail-count-|last-failure-).*")
+
 
 def _child(parent: ElementTree.Element, tag: str, name: str) -> ElementTree.Element:
     found = parent.find(tag)
     return ElementTree.SubElement(parent, tag, id=name) if found is None else found
 
 
-def _shutdown_request(state: ElementTree.Element) -> None:
-    """Sets the attribute as a controller does that is asked to stop."""
+def _attribute_set(state: ElementTree.Element, name: str, value: str) -> None:
     number = state.get("id", "")
     attributes = _child(_child(state, "transient_attributes", number), "instance_attributes",
                         f"status-{number}")
-    for old in attributes.findall("nvpair[@name='shutdown']"):
-        attributes.remove(old)
-    ElementTree.SubElement(attributes, "nvpair", id=f"status-{number}-shutdown", name="shutdown",
-                           value=str(int(time.time())))
+    attributes[:] = [old for old in attributes if old.get("name") != name]
+    ElementTree.SubElement(attributes, "nvpair", id=f"status-{number}-{name}", name=name,
+                           value=value)
 
 
-def _constraints_remove(cib: ElementTree.Element) -> None:
-    """An opt-in cluster would run nothing without them."""
-    for constraints in cib.iterfind("configuration/constraints"):
-        constraints.clear()
-    for option in cib.iterfind("configuration/crm_config//nvpair[@name='symmetric-cluster']"):
-        option.set("value", "true")
+def _options_reset(config: ElementTree.Element) -> None:
+    """Only symmetric-cluster belongs to the constraints."""
+    kept = config.findall(".//nvpair[@name='symmetric-cluster']")
+    config.clear()
+    options = ElementTree.SubElement(config, "cluster_property_set", id="corosync-setup")
+    options.extend(kept)
+    for name, value in ("stonith-enabled", "false"), ("no-quorum-policy", "ignore"):
+        ElementTree.SubElement(options, "nvpair", id=f"corosync-setup-{name}", name=name,
+                               value=value)
 
 
-def _simulate(names: list[str], has_constraints: bool) -> str:
+def _idealise(cib: ElementTree.Element) -> None:
+    """Makes a new cluster of the present nodes, in which only the constraints limit placement."""
+    for config in cib.findall("configuration/crm_config"):
+        _options_reset(config)
+    for pairs in cib.findall(".//nvpair/.."):
+        pairs[:] = [pair for pair in pairs if not OBSTACLE.fullmatch(pair.get("name", ""))]
+    names = {pair.get("name", "") for pair in cib.iter("nvpair")}
+    scores = sorted(name for name in names if name.startswith("master-"))
+    for state in cib.findall("status/node_state"):
+        state[:] = state.findall("transient_attributes")
+        if state.get("in_ccm", "0") not in ("0", "false"):
+            state.attrib.update(crmd="online", join="member", expected="member")
+        for name in scores:
+            _attribute_set(state, name, "1")
+
+
+def _simulate(names: list[str], is_ideal: bool) -> str:
     cib = ElementTree.fromstring(must("cibadmin", "--query"))
-    if not has_constraints:
-        _constraints_remove(cib)
+    if is_ideal:
+        _idealise(cib)
     for state in cib.iterfind("status/node_state"):
         if state.get("uname") in names:
-            _shutdown_request(state)
+            _attribute_set(state, "shutdown", str(int(time.time())))
     with tempfile.TemporaryDirectory() as directory:
         before, after = Path(directory, "before.xml"), Path(directory, "after.xml")
         before.write_bytes(ElementTree.tostring(cib))
-        must("env", f"TMPDIR={directory}", "crm_simulate", "--quiet", "--simulate",
-             f"--xml-file={before}", f"--save-output={after}")
-        return pacemaker.status_xml(CIB_file=str(after))
+        # A new cluster needs a second transition for what depends on a promotion.
+        for _ in range(2 if is_ideal else 1):
+            must("env", f"TMPDIR={directory}", "crm_simulate", "--quiet", "--simulate",
+                 f"--xml-file={before}", f"--save-output={after}")
+            after.replace(before)
+        return pacemaker.status_xml(CIB_file=str(before))
 
 
-def forecast(names: list[str], has_constraints: bool) -> dict[str, str]:
+def forecast(names: list[str], is_ideal: bool) -> dict[str, str]:
     """Runs on a host, and changes only a copy of the CIB.  Returns "status" or "error"."""
     try:
-        return {"status": _simulate(names, has_constraints)}
+        return {"status": _simulate(names, is_ideal)}
     except (Failure, OSError, ValueError, ElementTree.ParseError,
             subprocess.TimeoutExpired) as error:
         return {"error": str(error)}

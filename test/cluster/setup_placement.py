@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Checks the verdict on a stop of n1 for each kind of constraint with each kind of obstacle.
+
+The resources start on n1.  The constraints allow some of n2 and n3, and an obstacle blocks some of
+them.  The expected verdict follows from these two sets alone.  This needs Pacemaker's tools.
+"""
+import itertools
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from xml.etree import ElementTree
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
+from corosync_setup import pacemaker, scheduler  # noqa: E402
+
+KINDS = "ban", "opt-in", "rule", "colocation", "group", "promotion"
+OBSTACLES = {"standby": "on", "maintenance": "true", "#health-disk": "red", "cpu": "0",
+             "fail-count-a#start_0": "INFINITY", "master-a": "-INFINITY"}
+OTHERS = {2, 3}
+ids = (f'id="x{number}"' for number in itertools.count())
+
+
+def pairs(tag, values):
+    text = "".join(f'<nvpair {next(ids)} name="{name}" value="{value}"/>'
+                   for name, value in values.items())
+    return f"<{tag} {next(ids)}>{text}</{tag}>"
+
+
+def resources(kind):
+    a, b = (f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Stateful">'
+            f'{pairs("utilization", {"cpu": 1})}</primitive>' for name in "ab")
+    if kind in ("promotion", "single"):
+        meta = {"promotable": "true", "clone-max": 1 if kind == "single" else 3}
+        return f'<clone id="top">{pairs("meta_attributes", meta)}{a}</clone>'
+    return {"group": f'<group id="top">{a}{b}</group>', "colocation": a + b}.get(kind, a)
+
+
+def constraints(kind, allowed):
+    target = {"group": 'rsc="top"', "promotion": 'rsc="top" role="Promoted"',
+              "single": 'rsc="top"', "colocation": 'rsc="b"'}.get(kind, 'rsc="a"')
+    scores = {1: 1000}
+    text = ""
+    if kind == "opt-in":
+        scores.update(dict.fromkeys(allowed, 0))
+    elif kind == "rule":
+        text = (f'<rsc_location {next(ids)} {target}><rule {next(ids)} score="-INFINITY">'
+                f'<expression {next(ids)} attribute="fits" operation="eq" value="False"/>'
+                '</rule></rsc_location>')
+    else:
+        scores.update(dict.fromkeys(OTHERS - allowed, "-INFINITY"))
+    if kind == "colocation":
+        text = f'<rsc_colocation {next(ids)} rsc="b" with-rsc="a" score="INFINITY"/>'
+    return text + "".join(f'<rsc_location {next(ids)} {target} node="n{node}" score="{score}"/>'
+                          for node, score in scores.items())
+
+
+def cib_start(path, kind, allowed):
+    """Returns the CIB of a cluster that has started its resources."""
+    options = {"stonith-enabled": "false", "symmetric-cluster": str(kind != "opt-in").lower(),
+               "node-health-strategy": "migrate-on-red", "placement-strategy": "utilization"}
+    nodes = states = ""
+    for node in 1, 2, 3:
+        lasting = {"fits": node in allowed | {1}, "standby": "off", "maintenance": "false"}
+        transient = {"#health-disk": "green", "fail-count-a#start_0": 0}
+        if kind != "single" or node == 1:
+            transient["master-a"] = 5
+        nodes += (f'<node id="{node}" uname="n{node}">{pairs("instance_attributes", lasting)}'
+                  f'{pairs("utilization", {"cpu": 2})}</node>')
+        states += (f'<node_state id="{node}" uname="n{node}" in_ccm="true" crmd="online" '
+                   f'join="member" expected="member"><transient_attributes id="{node}">'
+                   f'{pairs("instance_attributes", transient)}</transient_attributes></node_state>')
+    path.write_text(
+        '<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0" '
+        'crm_feature_set="3.2.0" have-quorum="1" dc-uuid="2"><configuration><crm_config>'
+        f'{pairs("cluster_property_set", options)}</crm_config><nodes>{nodes}</nodes>'
+        f'<resources>{resources(kind)}</resources><constraints>{constraints(kind, allowed)}'
+        f'</constraints></configuration><status>{states}</status></cib>')
+    subprocess.run(["crm_simulate", "--quiet", "--simulate", f"--xml-file={path}",
+                    f"--save-output={path}"], check=True, stdout=subprocess.DEVNULL)
+    return path.read_text()
+
+
+def forecast(is_ideal):
+    answer = scheduler.forecast(["n1"], is_ideal)
+    assert "status" in answer, answer
+    return pacemaker.status_parse(answer["status"])
+
+
+def verdict(path, started, obstacle, blocked):
+    cib = ElementTree.fromstring(started)
+    for node in blocked:
+        pair = cib.find(f".//*[@uname='n{node}']//nvpair[@name='{obstacle}']")
+        pair.set("value", OBSTACLES[obstacle])
+    path.write_bytes(ElementTree.tostring(cib))
+    now = pacemaker.status_parse(pacemaker.status_xml())
+    assert all("n1" in (each.promoted or each.running) for each in now.all.values()), now.all
+    dangers = list(now.forecast_dangers(forecast(False), lambda: forecast(True), {"n1"}))
+    if not dangers:
+        return "accept"
+    return "warn" if all(each.is_mild for each in dangers) else "refuse"
+
+
+def cases(path):
+    """Yields the name, the verdict and the expected verdict of each case."""
+    for kind, allowed in itertools.product(KINDS, (set(), {3}, OTHERS)):
+        started = cib_start(path, kind, allowed)
+        for obstacle, blocked in itertools.product(OBSTACLES, ({2}, {3})):
+            is_harmless = obstacle == "master-a" and kind != "promotion"
+            has_place = allowed if is_harmless else allowed - blocked
+            expected = "accept" if has_place else "refuse" if allowed else "warn"
+            yield (f"{kind} allows {sorted(allowed)}, {obstacle} on {blocked}",
+                   verdict(path, started, obstacle, blocked), expected)
+    started = cib_start(path, "single", OTHERS)
+    yield "one promotable instance", verdict(path, started, "", ()), "warn"
+
+
+def main():
+    with tempfile.TemporaryDirectory() as directory:
+        path = Path(directory, "cib.xml")
+        os.environ["CIB_file"] = str(path)
+        results = list(cases(path))
+    wrong = [f"# {name}: {got}, not {expected}" for name, got, expected in results
+             if got != expected]
+    print(*wrong, f"# {len(wrong)} of {len(results)} verdicts are wrong.", sep="\n")
+    return bool(wrong)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
