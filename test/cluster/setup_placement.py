@@ -20,7 +20,8 @@ from corosync_setup import pacemaker, scheduler  # noqa: E402
 
 KINDS = "ban", "opt-in", "rule", "colocation", "group", "promotion"
 OBSTACLES = {"standby": "on", "maintenance": "true", "#health-disk": "red", "cpu": "0",
-             "fail-count-a#start_0": "INFINITY", "master-a": "-INFINITY"}
+             "fail-count-a#start_0": "INFINITY", "master-a": "-INFINITY", "pingd": "0",
+             "offline": None}
 OTHERS = {2, 3}
 ids = (f'id="x{number}"' for number in itertools.count())
 
@@ -40,21 +41,25 @@ def resources(kind):
     return {"group": f'<group id="top">{a}{b}</group>', "colocation": a + b}.get(kind, a)
 
 
+def rule(target, attribute, value):
+    return (f'<rsc_location {next(ids)} {target}><rule {next(ids)} score="-INFINITY">'
+            f'<expression {next(ids)} attribute="{attribute}" operation="eq" value="{value}"/>'
+            '</rule></rsc_location>')
+
+
 def constraints(kind, allowed):
     target = {"group": 'rsc="top"', "promotion": 'rsc="top" role="Promoted"',
               "single": 'rsc="top"', "colocation": 'rsc="b"'}.get(kind, 'rsc="a"')
     scores = {1: 1000}
-    text = ""
+    text = rule(target.split()[0], "pingd", 0)
     if kind == "opt-in":
         scores.update(dict.fromkeys(allowed, 0))
     elif kind == "rule":
-        text = (f'<rsc_location {next(ids)} {target}><rule {next(ids)} score="-INFINITY">'
-                f'<expression {next(ids)} attribute="fits" operation="eq" value="False"/>'
-                '</rule></rsc_location>')
+        text += rule(target, "fits", False)
     else:
         scores.update(dict.fromkeys(OTHERS - allowed, "-INFINITY"))
     if kind == "colocation":
-        text = f'<rsc_colocation {next(ids)} rsc="b" with-rsc="a" score="INFINITY"/>'
+        text += f'<rsc_colocation {next(ids)} rsc="b" with-rsc="a" score="INFINITY"/>'
     return text + "".join(f'<rsc_location {next(ids)} {target} node="n{node}" score="{score}"/>'
                           for node, score in scores.items())
 
@@ -66,7 +71,7 @@ def cib_start(path, kind, allowed):
     nodes = states = ""
     for node in 1, 2, 3:
         lasting = {"fits": node in allowed | {1}, "standby": "off", "maintenance": "false"}
-        transient = {"#health-disk": "green", "fail-count-a#start_0": 0}
+        transient = {"#health-disk": "green", "fail-count-a#start_0": 0, "pingd": 1}
         if kind != "single" or node == 1:
             transient["master-a"] = 5
         nodes += (f'<node id="{node}" uname="n{node}">{pairs("instance_attributes", lasting)}'
@@ -91,11 +96,20 @@ def forecast(is_ideal):
     return pacemaker.status_parse(answer["status"])
 
 
+def block(cib, node, obstacle):
+    if obstacle == "offline":
+        state = cib.find(f"status/node_state[@id='{node}']")
+        state[:] = []
+        state.attrib.update(in_ccm="false", crmd="offline", join="down", expected="down")
+    else:
+        pair = cib.find(f".//*[@uname='n{node}']//nvpair[@name='{obstacle}']")
+        pair.set("value", OBSTACLES[obstacle])
+
+
 def verdict(path, started, obstacle, blocked):
     cib = ElementTree.fromstring(started)
     for node in blocked:
-        pair = cib.find(f".//*[@uname='n{node}']//nvpair[@name='{obstacle}']")
-        pair.set("value", OBSTACLES[obstacle])
+        block(cib, node, obstacle)
     path.write_bytes(ElementTree.tostring(cib))
     now = pacemaker.status_parse(pacemaker.status_xml())
     assert all("n1" in (each.promoted or each.running) for each in now.all.values()), now.all

@@ -189,13 +189,22 @@ class Pacemaker21(Case):
         self.is_constrained = True
         for state in BANNED, banned:
             self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
-        self.assertRegex(self.verdict(newcomer, [1], "restart"), "\nrefuse: .*Pacemaker on n4")
-        self.assertNotIn("refuse", self.verdict(HEALTHY, [1], "restart"))
         for state in HEALTHY, newcomer:
             self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* its constraints")
         self.stopping = ""
         for state in HEALTHY, FAILED:
             self.assertEqual(self.verdict(state, [1]), "")
+
+    def test_a_node_that_was_never_probed_blocks_starts(self) -> None:
+        newcomer = HEALTHY.replace("<nodes>", '<nodes><node name="n4" id="4" type="member" '
+                                              'online="true" pending="true"/>')
+        for kind in "stop", "remove", "restart":
+            self.assertRegex(self.verdict(newcomer, [1], kind), "refuse: .*place .*Pacemaker on n4")
+            self.assertEqual(self.verdict(newcomer, [4], kind), "")
+        self.assertRegex(self.verdict(newcomer, [2], "restart"), "^refuse: .*db .*Pacemaker on n4")
+        self.assertEqual(self.verdict(newcomer, [2]), "")
+        probed = newcomer.replace("<node_history>", '<node_history><node name="n4"/>')
+        self.assertEqual(self.verdict(probed, [1]), "")
 
     def test_a_resource_that_stays(self) -> None:
         self.moves = False

@@ -85,6 +85,7 @@ class Resources:
         self.online = {node.get("name", "") for node in nodes if _has(node, "online")
                        and not _has(node, "pending", "unclean", "shutdown")}
         self.pending = {node.get("name", "") for node in nodes if _has(node, "pending")}
+        self.probed = {node.get("name", "") for node in tree.iterfind("node_history/node")}
         self.standby = {node.get("name", "") for node in nodes if _has(node, "standby")}
         self.in_maintenance = bool(
             tree.findall("summary/cluster_options[@maintenance-mode='true']"))
@@ -219,14 +220,19 @@ class Resources:
             elif old.promoted and not new.promoted:
                 yield self._stop_danger(name, new, ideal()._find(name), leaving)
 
-    def return_dangers(self, after: Resources, leaving: set[str]) -> Iterator[Danger]:
-        """Pacemaker starts no stopped instance until it has probed a pending node."""
-        waiting = self.pending - leaving
-        for name, old in self.all.items():
-            loses_instance = len(after._find(name).running) < len(old.running)
-            if waiting and loses_instance:
-                yield Danger(f"no restart {name}", f"The resource {name} might not start again "
-                             f"after the restart. {_pending_advice(waiting)}")
+    def start_dangers(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
+        """Pacemaker starts no stopped instance until it has probed a pending node.
+
+        It still plans a move, but any event after the stop turns the rest into such a start.
+        """
+        leaving = self.names_of(numbers)
+        waiting = self.pending - self.probed - leaving
+        for name, resource in self.all.items():
+            is_affected = resource.is_managed and not leaving.isdisjoint(resource.running)
+            needs_start = kind == "restart" or leaving.issuperset(resource.running)
+            if waiting and is_affected and needs_start and not resource.is_fence_device:
+                yield Danger(f"no start {name}", f"The resource {name} would stop, and might not "
+                             f"start again. {_pending_advice(waiting)}")
 
     def _stop_danger(self, name: str, new: Resource, ideal: Resource, leaving: set[str]) -> Danger:
         """Constraints are deliberate and lasting, so a stop that they cause is only a warning.
@@ -265,9 +271,11 @@ class Resources:
                     "has copied its data there.")
         if waiting := self.pending - leaving:
             return f". {_pending_advice(waiting)}"
+        if absent := set(self.names.values()) - self.online - leaving:
+            return f". Bring back {_listed(absent)} first."
         verb = "promote" if is_demotion else "start"
         return (f", because Pacemaker would {verb} it on no other node. Check for failed "
-                "resources, and check the health and capacity of the nodes with: "
+                "resources and standby, and check the health and capacity of the nodes with: "
                 "crm_simulate --live-check --show-scores --show-utilization")
 
     def unrecovered(self, before: Resources) -> dict[str, str]:

@@ -28,8 +28,8 @@ def _attribute_set(state: ElementTree.Element, name: str, value: str) -> None:
     attributes = _child(_child(state, "transient_attributes", number), "instance_attributes",
                         f"status-{number}")
     attributes[:] = [old for old in attributes if old.get("name") != name]
-    ElementTree.SubElement(attributes, "nvpair", id=f"status-{number}-{name}", name=name,
-                           value=value)
+    ElementTree.SubElement(attributes, "nvpair", id=f"corosync-setup-{number}-{len(attributes)}",
+                           name=name, value=value)
 
 
 def _options_reset(config: ElementTree.Element) -> None:
@@ -43,26 +43,33 @@ def _options_reset(config: ElementTree.Element) -> None:
                                value=value)
 
 
-def _idealise(cib: ElementTree.Element) -> None:
-    """Makes a new cluster of the present nodes, in which only the constraints limit placement."""
+def _idealise(cib: ElementTree.Element, names: list[str]) -> None:
+    """Makes a new cluster in which only the constraints limit placement.
+
+    All nodes are online, and have the measurements of the named ones, such as their connectivity
+    and promotion scores.
+    """
     for config in cib.findall("configuration/crm_config"):
         _options_reset(config)
     for pairs in cib.findall(".//nvpair/.."):
         pairs[:] = [pair for pair in pairs if not OBSTACLE.fullmatch(pair.get("name", ""))]
-    names = {pair.get("name", "") for pair in cib.iter("nvpair")}
-    scores = sorted(name for name in names if name.startswith("master-"))
-    for state in cib.findall("status/node_state"):
-        state[:] = state.findall("transient_attributes")
-        if state.get("in_ccm", "0") not in ("0", "false"):
-            state.attrib.update(crmd="online", join="member", expected="member")
-        for name in scores:
-            _attribute_set(state, name, "1")
+    states = cib.findall("status/node_state")
+    measured = {pair.get("name", ""): pair.get("value", "")
+                for state in sorted(states, key=lambda each: each.get("uname") in names)
+                for pair in state.iter("nvpair")}
+    measured.update({name: "1" for pair in cib.iter("nvpair")
+                     if (name := pair.get("name", "")).startswith("master-")})
+    for state in states:
+        state[:] = []
+        state.attrib.update(in_ccm="true", crmd="online", join="member", expected="member")
+        for name, value in measured.items():
+            _attribute_set(state, name, value)
 
 
 def _simulate(names: list[str], is_ideal: bool) -> str:
     cib = ElementTree.fromstring(must("cibadmin", "--query"))
     if is_ideal:
-        _idealise(cib)
+        _idealise(cib, names)
     for state in cib.iterfind("status/node_state"):
         if state.get("uname") in names:
             _attribute_set(state, "shutdown", str(int(time.time())))

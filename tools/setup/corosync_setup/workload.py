@@ -109,8 +109,7 @@ class Workload:
                 self.unchecked.append(Danger(
                     f"unchecked {key}", f"{what} were not checked: {errors[0]}", is_mild=True))
 
-    def _scheduler_dangers(self, now: Resources, leaving: Collection[int],
-                           kind: str) -> list[Danger]:
+    def _scheduler_dangers(self, now: Resources, leaving: Collection[int]) -> list[Danger]:
         names = now.online & now.names_of(leaving)
         is_in_use = any(each.running for each in now.all.values())
         if not (names and is_in_use and self.observer):
@@ -125,10 +124,7 @@ class Workload:
             return pacemaker.status_parse(answer["status"])
 
         try:
-            found = list(now.forecast_dangers(forecast(False), lambda: forecast(True), names))
-            if kind == "restart":
-                found += now.return_dangers(forecast(False), now.names_of(leaving))
-            return found
+            return list(now.forecast_dangers(forecast(False), lambda: forecast(True), names))
         except ForecastError as error:
             has_services = any(names.intersection(each.running) for each in now.all.values()
                                if not each.is_fence_device)
@@ -144,7 +140,8 @@ class Workload:
         found = list(self.unchecked)
         if self.resources:
             found += self.resources.leave_dangers(leaving)
-            found += self._scheduler_dangers(self.resources, leaving, kind)
+            found += self._scheduler_dangers(self.resources, leaving)
+            found += self.resources.start_dangers(leaving, kind)
         for group in self.groups.values():
             copies = group.last_copies(leaving)
             if copies and all(self.members[node].call("workload_ends_with_daemon", pid)
