@@ -246,6 +246,19 @@ ended_with_others(const struct story *story, const struct incident *one)
 	return is_ending(one) && has_others;
 }
 
+/* Whether the ring has two nodes that the incident has separated. */
+static bool
+reunites(const struct story *story, const struct incident *one, const struct fact *ring)
+{
+	const struct nodes returned = nodes_and(one->gone, ring->change->after);
+
+	STALLS_EACH(stall, story, one)
+		if (nodes_has(&ring->change->after, stall->life->node)
+		    && nodes_meet(stall->change->gone, returned))
+			return true;
+	return false;
+}
+
 /* The time of the first ring in which the nodes of an incident are together again; 0: never. */
 static int64_t
 return_find(const struct story *story, const struct incident *one)
@@ -263,6 +276,8 @@ return_find(const struct story *story, const struct incident *one)
 		    && !nodes_meet(one->nodes, ring->change->joined))
 			continue;
 		if (mutual && (side_lacks(one->senders, ring) || side_lacks(one->receivers, ring)))
+			continue;
+		if (mutual && !reunites(story, one, ring))
 			continue;
 		/* The rings cannot wait for a node that has ended meanwhile. */
 		LIVES_EACH(life, story)
