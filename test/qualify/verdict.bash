@@ -143,6 +143,12 @@ fences_ms()		# I FAULT
 		    '1000 * $2 >= since + 0 { printf "%.0f\n", 1000 * $2 }'
 }
 
+# The status no longer lists a victim that the command has removed, so its fence is in the journal.
+is_known_off()		# I
+{
+	is_fenced "$1" || { [ "$step" = remove ] && [ -n "$(fences_ms "$1" "$id")" ]; }
+}
+
 was_off_first()		# I
 {
 	local off_ms
@@ -166,7 +172,7 @@ fence_await()
 		victims[i]=$id
 	done
 	for i in "${losers[@]}"; do
-		await "Pacemaker knows that n$i is off" or_wait is_fenced "$i"
+		await "Pacemaker knows that n$i is off" or_wait is_known_off "$i"
 		checked "a fence is true"
 		was_off_first "$i" || grave "n$i is off before Pacemaker takes it for off"
 	done
