@@ -328,6 +328,102 @@ START_TEST(a_look_at_the_file_keeps_no_second_key)
 }
 END_TEST
 
+/* --- a request that another one has replaced ------------------------------------------------- */
+
+#define MESSAGE_HEAD_BYTES	9u
+
+static struct {
+	uint8_t vote[CFG_TEXT_MAX];
+	size_t vote_len;
+	unsigned int key_changes;
+	uint32_t reply;			/* 0: none */
+} seen;
+
+static int
+vote_keep(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov, size_t count)
+{
+	struct buf_writer out = buf_writer(seen.vote, sizeof seen.vote);
+
+	(void) host;
+	(void) guarantee;
+	for (size_t i = 0; i < count; i++)
+		buf_put_bytes(&out, iov[i].iov_base, iov[i].iov_len);
+	ck_assert_int_eq(seen.vote[0], CFG_MESSAGE_VOTE);
+	seen.vote_len = sizeof seen.vote - out.left;
+	return 0;
+}
+
+static int
+key_count(struct cs_host *host, const struct cs_conn *client, const char *key,
+    const struct cs_value *value)
+{
+	(void) host;
+	(void) client;
+	(void) value;
+	seen.key_changes += strncmp(key, "config.reload_", strlen("config.reload_")) == 0;
+	return 0;
+}
+
+static void
+reply_keep(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+{
+	(void) host;
+	(void) conn;
+	ck_assert_uint_eq(len, sizeof(struct cfg_wire_reply));
+	seen.reply = ((const struct cfg_wire_reply *) data)->error;
+}
+
+static const char *
+list_in_use(const struct cs_host *host)
+{
+	(void) host;
+	return "";
+}
+
+/* The first request of node 1 is ordered after the round that replaced it has ended.  Node 1 or 2
+ * may have begun another request by then, and a tool may still be about to read the last result. */
+START_TEST(a_replaced_request_has_no_result)
+{
+	static const enum cfg_reload_state states[] = { CFG_RELOAD_IDLE, CFG_RELOAD_READING,
+	    CFG_RELOAD_ASKED };
+	static const uint8_t ask[8] = { 0 };
+	static struct cs_host host[2];
+	static struct cfg cfg[2];
+	struct cfg_client client = { .conn = NULL };
+	const bool asks_again = states[_i] != CFG_RELOAD_IDLE;
+
+	seen.key_changes = seen.reply = 0;
+	for (uint32_t i = 0; i < 2; i++) {
+		struct buf_reader in = buf_reader(ask, sizeof ask);
+
+		mock_host_init(&host[i]);
+		host[i].node_id = i + 1;
+		host[i].active = true;
+		host[i].ops.multicast = vote_keep;
+		host[i].ops.reply = reply_keep;
+		host[i].ops.config_common = list_in_use;
+		host[i].store_ops.set = key_count;
+		cfg[i] = (struct cfg) { .host = &host[i], .ops = &host[i].ops, .ring_seq = 4,
+		    .member_count = 3 };
+		memcpy(cfg[i].member, three, sizeof three);
+		if (i == 0)
+			cfg[i].reload = (struct cfg_reload) { .state = states[_i], .number = 1,
+			    .caller = asks_again ? &client : NULL };
+		cfg_ask_take(&cfg[i], 1, &in);
+	}
+	for (size_t i = 0; i < 2; i++) {
+		struct buf_reader in = buf_reader(seen.vote + MESSAGE_HEAD_BYTES,
+		    seen.vote_len - MESSAGE_HEAD_BYTES);
+
+		cfg_vote_take(&cfg[i], 1, &in);
+		ck_assert_int_eq(cfg[i].reload.state, CFG_RELOAD_IDLE);
+		ck_assert(!cfg[i].reload.round.open);
+	}
+	ck_assert_uint_eq(seen.reply, asks_again ? CS_ERR_TRY_AGAIN : 0);
+	ck_assert_uint_eq(seen.key_changes, 0);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -347,6 +443,7 @@ main(void)
 	tcase_add_test(tc, the_table_says_what_needs_a_restart);
 	tcase_add_test(tc, the_table_says_what_is_common);
 	tcase_add_test(tc, a_look_at_the_file_keeps_no_second_key);
+	tcase_add_loop_test(tc, a_replaced_request_has_no_result, 0, 3);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
 	srunner_free(runner);

@@ -82,6 +82,7 @@ enum cfg_vote {
 	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
 	CFG_VOTE_NEWER = 2,		/* no, because the file of the asking node is late */
 	CFG_VOTE_UNREACHED = 3,		/* no, because probes are missing */
+	CFG_VOTE_REPLACED = 4,		/* the asking node withdraws a request that came late */
 };
 
 struct cfg_late {			/* this node waits for its file */

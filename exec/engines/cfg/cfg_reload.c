@@ -46,6 +46,7 @@
 #define REFUSED_NS	(10 * SEC_NS)	/* until frames with another key are a reason again */
 #define TOKEN_KEY	"totem.token"
 #define ERROR_KEY	"config.reload_error_message"
+#define KEY_UNUSABLE	"the new key cannot be used"
 
 /* --- steps that several states share --------------------------------------------------------- */
 
@@ -63,14 +64,11 @@ cfg_state_enter(struct cfg *cfg, enum cfg_reload_state state)
 	    : state == CFG_RELOAD_PAUSED ? PAUSE_NS : CFG_NEVER);
 }
 
-/* The client gets the result.  Tools of the 3.x generation look for it in these keys. */
 static void
-request_end(struct cfg *cfg, cs_error_t error, const char *why)
+request_close(struct cfg *cfg, cs_error_t error)
 {
 	struct cfg_reload *reload = &cfg->reload;
 	struct cfg_client *caller = reload->caller;
-	const int32_t status = (int32_t) error;
-	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
 
 	cfg_state_enter(cfg, CFG_RELOAD_IDLE);
 	reload->caller = NULL;
@@ -81,13 +79,23 @@ request_end(struct cfg *cfg, cs_error_t error, const char *why)
 		reload->late.shared_ns = 0;
 	cfg_remarks_clear(cfg);
 	cfg_key_settle(cfg);
-	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, "config.reload_status", &number);
-	cfg_text_store(cfg, ERROR_KEY, why);
 	reload->is_forced = false;
 	if (caller == NULL)
 		return;
 	caller->was_deferred = error == CS_ERR_TRY_AGAIN;
 	cfg_reply(cfg, caller->conn, error);
+}
+
+/* The client gets the result.  Tools of the 3.x generation look for it in these keys. */
+static void
+request_end(struct cfg *cfg, cs_error_t error, const char *why)
+{
+	const int32_t status = (int32_t) error;
+	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
+
+	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, "config.reload_status", &number);
+	cfg_text_store(cfg, ERROR_KEY, why);
+	request_close(cfg, error);
 }
 
 /* An empty text agrees.  Otherwise the vote is `refusal`. */
@@ -101,7 +109,7 @@ vote_send(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 	/* The asking node has accepted its key before. */
 	if (why[0] == '\0' && cfg->reload.round.asker != cfg->ops->node_id(cfg->host)
 	    && !cfg_key_accept(cfg))
-		why = "the new key cannot be used";
+		why = KEY_UNUSABLE;
 	buf_put_u32(&out, cfg->reload.round.asker);
 	buf_put_u64(&out, cfg->reload.round.number);
 	buf_put_u8(&out, (uint8_t) (why[0] == '\0' ? CFG_VOTE_YES : refusal));
@@ -438,12 +446,13 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 			request_end(cfg, CS_ERR_TRY_AGAIN, "another node asked for a reload at the "
 			    "same time");
 		ask_examine(cfg, in);
-	} else if (reload->state == CFG_RELOAD_ASKED && number == reload->number
-	    && cfg_key_accept(cfg)) {
+	} else if (reload->state != CFG_RELOAD_ASKED || number != reload->number) {
+		/* Another node's request has replaced the own one, whose message was late. */
+		vote_send(cfg, CFG_VOTE_REPLACED, "another request came first");
+	} else if (cfg_key_accept(cfg)) {
 		paths_begin(cfg, reload->is_forced);
 	} else {
-		/* Another node's request has replaced the own one, whose message was late. */
-		vote_send(cfg, CFG_VOTE_NO, "another request came first");
+		vote_send(cfg, CFG_VOTE_NO, KEY_UNUSABLE);
 	}
 }
 
@@ -548,7 +557,11 @@ cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		return;
 	case CFG_REFUSE:
 		cfg_paths_end(cfg, CS_PATHS_END);
-		refuse(cfg, from, vote == CFG_VOTE_NEWER, in);
+		/* A tool may not have read the result of the request that came first. */
+		if (vote == CFG_VOTE_REPLACED)
+			request_close(cfg, CS_ERR_TRY_AGAIN);
+		else
+			refuse(cfg, from, vote == CFG_VOTE_NEWER, in);
 		if (vote == CFG_VOTE_UNREACHED)
 			cfg_paths_fail(cfg, cfg->reload.late.why);
 		return;
