@@ -12,7 +12,6 @@
 #include "test/sim/bounds.h"
 
 #define SEEDS		200u
-#define KNOWN_SEED	173u	/* test/known.sh checks its listed violation */
 #define FAMILY_SEEDS	30u
 #define SCRIPTS		"test/sim/scenarios/bounds/*.day"
 #define EXIT_USAGE	2
@@ -201,8 +200,7 @@ main(int argc, char **argv)
 
 	(void) setvbuf(stdout, NULL, _IOLBF, 0);
 	if (argc == 1) {
-		uint64_t failed = seeds_run(bad_day_draw, 1, KNOWN_SEED - 1, NULL)
-		    + seeds_run(bad_day_draw, KNOWN_SEED + 1, SEEDS - KNOWN_SEED, NULL);
+		uint64_t failed = seeds_run(bad_day_draw, 1, SEEDS, NULL);
 
 		for (const struct family *f = families; f->option != NULL; f++)
 			failed += seeds_run(f->draw, 1, FAMILY_SEEDS, NULL);

@@ -5,12 +5,19 @@
  */
 #include "exec/totem/internal.h"
 
-/* A half without quorum needs the other half, and must not choose among its members. */
+/* A half without quorum needs the other half, and must not choose among its members.  But if
+ * accusers from that ring make up our half, they have chosen, and we must agree with them. */
 static bool
-outweighs(const struct totem *t, struct nodebits theirs, struct nodebits ours)
+outweighs(const struct totem *t, struct nodebits theirs, struct nodebits accusers)
 {
+	const struct nodebits allies = nodebits_minus(accusers, t->ours->set);
+	struct nodebits ours = nodebits_or(t->ours->set, allies);
+
+	nodebits_add(&ours, SELF);
 	if (peers_votes(t, theirs) != peers_votes(t, ours))
 		return peers_votes(t, theirs) > peers_votes(t, ours);
+	if (!nodebits_empty(&allies))
+		return false;
 	return t->quorum == TOTEM_INQUORATE && totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
 }
 
@@ -19,9 +26,8 @@ bool
 peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 {
 	const struct row *its = &t->peer[slot].row;
-	struct nodebits ours = t->ours->set, theirs = { { 0, 0 } };
+	struct nodebits accusers = { { 0, 0 } }, theirs = { { 0, 0 } };
 
-	nodebits_add(&ours, SELF);
 	for (uint32_t i = 1; i < t->peer_count; i++) {
 		const struct row *row = &t->peer[i].row;
 
@@ -29,11 +35,11 @@ peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 		    || t->now_ns >= t->peer[i].heard_ns + OUTSIDE_NS)
 			continue;
 		if (nodebits_has(&row->blamed, slot))
-			nodebits_add(&ours, i);
+			nodebits_add(&accusers, i);
 		else if (!nodebits_has(&row->given_up, slot))
 			nodebits_add(&theirs, i);
 	}
-	return nodebits_count(&theirs) > 1 && outweighs(t, theirs, ours);
+	return nodebits_count(&theirs) > 1 && outweighs(t, theirs, accusers);
 }
 
 /* Such a node still asks for leases.  So each merge that fails would give it a new promise, for
