@@ -209,12 +209,18 @@ is_stop_in_cut()	# I FAULT
 		grep -q "leave did not reach.*n$1 was fenced" "$work/explained.$round"
 }
 
+# --cluster asks only the nodes of the list, so the operator fetches the record of a removed victim.
 causes_check()
 {
-	local i blow cause
+	local i blow cause records=()
 	[ ${#victims[@]} -gt 0 ] || return 0
 	checked "the true cause"
-	on "$at" corosync-fplay --cluster --explain --json --since "@$round_date" \
+	for i in "${!victims[@]}"; do
+		[ "${state[i]}" = out ] || continue
+		records+=("/tmp/record.n$i")
+		on "$i" corosync-fplay --export | on "$at" "cat > /tmp/record.n$i"
+	done
+	on "$at" corosync-fplay --cluster --explain --json --since "@$round_date" "${records[@]}" \
 	    &> "$work/explained.$round"
 	for i in "${!victims[@]}"; do
 		blow=${victims[i]}

@@ -8,6 +8,7 @@ of other versions is derived from them.  Time is virtual.
 """
 import functools
 import io
+import itertools
 import re
 import sys
 import time
@@ -205,6 +206,16 @@ class Pacemaker21(Case):
         self.assertEqual(self.verdict(newcomer, [2]), "")
         probed = newcomer.replace("<node_history>", '<node_history><node name="n4"/>')
         self.assertEqual(self.verdict(probed, [1]), "")
+
+    def test_a_node_is_removed_only_after_its_fence(self) -> None:
+        for online, unclean, kind in itertools.product(
+                ("true", "false"), ("true", "false"), ("remove", "restart", "stop")):
+            status = pacemaker.status_parse(HEALTHY.replace(
+                "<nodes>", f'<nodes><node name="n4" id="4" type="member" online="{online}" '
+                           f'unclean="{unclean}"/>'))
+            refused = [not each.is_mild for each in status.second_copies([4], kind)]
+            self.assertEqual(refused, [True] * (unclean == "true" and kind == "remove"))
+            self.assertEqual(list(status.second_copies([2], kind)), [])
 
     def test_a_resource_that_stays(self) -> None:
         self.moves = False

@@ -85,6 +85,7 @@ class Resources:
         self.online = {node.get("name", "") for node in nodes if _has(node, "online")
                        and not _has(node, "pending", "unclean", "shutdown")}
         self.pending = {node.get("name", "") for node in nodes if _has(node, "pending")}
+        self.unclean = {node.get("name", "") for node in nodes if _has(node, "unclean")}
         self.probed = {node.get("name", "") for node in tree.iterfind("node_history/node")}
         self.standby = {node.get("name", "") for node in nodes if _has(node, "standby")}
         self.in_maintenance = bool(
@@ -173,6 +174,10 @@ class Resources:
     def second_copies(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
         """Pacemaker forgets what runs on a node that is removed, or that joins anew."""
         for node in sorted(self.names_of(numbers)):
+            if kind == "remove" and node in self.unclean:
+                yield Danger(f"unfenced {node}", f"Pacemaker has not fenced {node} yet. If "
+                             "resources still run there, it could start a second copy after the "
+                             "removal. Wait for the fence. If the machine is off, use --force.")
             is_managed_elsewhere = node in self.maintained and not self.in_maintenance
             if kind == "restart" and is_managed_elsewhere:
                 remedy = "End the maintenance of that node first."
