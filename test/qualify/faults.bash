@@ -59,7 +59,7 @@ has_two_links() { has ring1_addr && [ "$step" != link ]; }
 # The machine is silent long before its last process has ended.
 power_cut()
 {
-	traffic_stop "$a" power
+	machine_freeze "$a"
 	injected_ms[id]=$(ms)
 	machine_off "$a" power
 }
@@ -90,7 +90,7 @@ freeze_fits() { nodes_take "$a"; }
 freeze_begin()
 {
 	doom 'pause|silence' "$a"
-	echo 1 > "$cgroup/n$a/cgroup.freeze"
+	machine_freeze "$a"
 	[ "$fencing" != switch ] || return 0
 	# Nobody feeds the watchdog.
 	{ sleep "$sbd_seconds"; machine_off "$a" watchdog; } &

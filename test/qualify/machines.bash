@@ -231,13 +231,16 @@ machine_boot()		# I...
 
 is_booted() { machine_on "$1" && on "$1" systemctl --quiet is-active ssh; } 2> /dev/null
 
-# Processes that wait for a frozen disk cannot end.
+machine_freeze() { echo 1 > "$cgroup/n$1/cgroup.freeze"; }
+
+# The processes stop before the network does, or they would record a partition.  Those that wait for
+# a frozen disk cannot end.
 machine_off()		# I WHY
 {
 	machine_on "$1" || return 0
 	echo "$2" >> "$work/n$1/why"
+	machine_freeze "$1"
 	traffic_stop "$1" power
-	echo 1 > "$cgroup/n$1/cgroup.freeze"
 	echo 1 > "$cgroup/n$1/cgroup.kill"
 	fsfreeze -u "$work/n$1/volume"
 	try_for 120 eval "! machine_on $1"
