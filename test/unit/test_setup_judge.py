@@ -198,7 +198,10 @@ class Faults(unittest.TestCase):
             self.assertLessEqual(facts.wait_ms, facts.limit_ms)
 
     def test_each_danger_about_fencing_has_a_scene(self):
-        """advice.test follows the remedies.  Four dangers have none, and one needs Proxmox."""
+        """advice.test follows the remedies.  Four dangers have none, and one needs Proxmox.
+
+        setup_pacemaker.test follows the remedy for a node that is not fenced yet.
+        """
         top, made = Path(__file__).resolve().parents[2], []
         for path in top.glob("tools/setup/corosync_setup/*.py"):
             for call in ast.walk(ast.parse(path.read_text())):
@@ -215,7 +218,7 @@ class Faults(unittest.TestCase):
             each.kind for each in dangers(worst) if each.kind.startswith("sbd")}
         rows = re.findall(r"^\w+\t\d (.*?):", (top / "test/cluster/advice.test").read_text(), re.M)
         self.assertEqual(kinds, {*rows, "sbd alone", "sbd disk unknown", "start without sbd disk",
-                                 "restart that fences", "proxmox and witness"})
+                                 "restart that fences", "proxmox and witness", "unfenced {node}"})
 
     def test_no_remedy_changes_the_times_beside_an_outdated_sbd(self):
         """The command set would be refused, and its advice is the restart that was refused."""

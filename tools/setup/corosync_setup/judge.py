@@ -394,7 +394,8 @@ def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
     for machine in picture.machines.values() if fences else ():
         if machine.is_reached and machine.is_unclean and not machine.is_member:
             yield Danger(f"fence of {machine.name}", f"Pacemaker fences {machine.name}, which it "
-                         "has not seen since its start. Start that node together with the others.")
+                         "has lost, or has not seen since its start. Start that node together with "
+                         "the others.")
 
 
 def dangers(picture: Picture) -> list[Danger]:

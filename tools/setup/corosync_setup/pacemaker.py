@@ -86,6 +86,17 @@ def _unmanaged() -> list[str]:
     return status_parse(status_xml()).unmanaged(must("crm_node", "--name").strip())
 
 
+def _failed_service() -> str | None:
+    """Names the service whose failure has kept Pacemaker from stopping its resources here."""
+    has_run = command("journalctl", "--boot", "--quiet", "--unit=pacemaker",
+                      "--lines=1").stdout.strip()
+    for unit in ("corosync", "pacemaker") if has_run else ():
+        result = command("systemctl", "show", "--value", "--property=Result", unit).stdout.strip()
+        if result not in ("", "success"):
+            return unit
+    return None
+
+
 def _known(number: int) -> str | None:
     """Returns the name under which the controller or the configuration has the node."""
     stored = [] if _is("active") else ["env", f"CIB_file={CIB_FILE}"]
@@ -110,7 +121,7 @@ def requests(agent: Agent) -> Requests:
         "pacemaker_is": _is, "pacemaker_unmanaged": _unmanaged, "pacemaker_known": _known,
         "pacemaker_forget": lambda number, name: must(*_forgetting(_is("active"), number, name)),
         "pacemaker_status": status_xml, "pacemaker_blocked": _blocked,
-        "pacemaker_sbd_failure": _sbd_failure,
+        "pacemaker_sbd_failure": _sbd_failure, "pacemaker_failed_service": _failed_service,
         "pacemaker_cib": lambda: must("cibadmin", "--query"),
         "pacemaker_controller": _controller, "pacemaker_has_ended": _has_ended,
         "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),

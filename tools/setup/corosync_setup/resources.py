@@ -175,9 +175,10 @@ class Resources:
         """Pacemaker forgets what runs on a node that is removed, or that joins anew."""
         for node in sorted(self.names_of(numbers)):
             if kind == "remove" and node in self.unclean:
-                yield Danger(f"unfenced {node}", f"Pacemaker has not fenced {node} yet. If "
-                             "resources still run there, it could start a second copy after the "
-                             "removal. Wait for the fence. If the machine is off, use --force.")
+                yield Danger(f"unfenced {node}", f"Pacemaker has not fenced {node} yet, or is "
+                             "still starting. If resources run there, it could start a second copy "
+                             "after the removal. Wait until crm_mon no longer shows the node as "
+                             "UNCLEAN. If the machine is off, use --force.")
             is_managed_elsewhere = node in self.maintained and not self.in_maintenance
             if kind == "restart" and is_managed_elsewhere:
                 remedy = "End the maintenance of that node first."

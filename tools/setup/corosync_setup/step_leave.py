@@ -123,6 +123,16 @@ class FinalLeave(Leave):
     def pictures(self, before: Picture) -> list[Picture]:
         return super().pictures(before)[:1]
 
+    def check(self, plan: Plan, before: Picture) -> None:
+        """The other nodes know of the outstanding fence only while their Pacemaker runs."""
+        for host in self.hosts.values() if self.is_judged and not plan.force else ():
+            if unit := host.call("pacemaker_failed_service"):
+                raise Failure(f"{unit} has failed on {host.name}, so resources may still run "
+                              "there. After the removal, Pacemaker could start a second copy. "
+                              "Reboot that machine first. If nothing runs there, stop Pacemaker "
+                              "there and use --force.")
+        super().check(plan, before)
+
     def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
         return []
 
