@@ -364,7 +364,7 @@ cfg_expire(void *instance)
 {
 	static void (*const on_timer[CFG_TIMERS])(struct cfg *cfg) = {
 		[CFG_TIMER_SHUTDOWN] = cfg_shutdown_expire, [CFG_TIMER_STATE] = cfg_reload_expire,
-		[CFG_TIMER_LEAVE] = cfg_reload_leave, [CFG_TIMER_OUTDATED] = cfg_outdated_look,
+		[CFG_TIMER_LEAVE] = cfg_shutdown_removed, [CFG_TIMER_OUTDATED] = cfg_outdated_look,
 		[CFG_TIMER_PATIENCE] = cfg_patience_look,
 	};
 	struct cfg *cfg = instance;

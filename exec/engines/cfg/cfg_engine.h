@@ -230,7 +230,6 @@ void cfg_switched_take(struct cfg *cfg);
 /* The ring has ended. */
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
-void cfg_reload_leave(struct cfg *cfg);
 
 /* cfg_look.c */
 void cfg_look_begin(struct cfg *cfg, enum cfg_purpose purpose);
@@ -297,6 +296,8 @@ void cfg_request_answer(struct cfg *cfg, struct cfg_client *client,
 void cfg_shutdown_expire(struct cfg *cfg);
 int cfg_shutdown_leave(void *instance);
 void cfg_shutdown_close(struct cfg *cfg, struct cfg_client *client);
+/* A reload has removed this node.  No client is asked. */
+void cfg_shutdown_removed(struct cfg *cfg);
 
 /* cfg_kill.c */
 const struct cs_member *cfg_member_find(const struct cfg *cfg, uint32_t node_id);

@@ -506,17 +506,6 @@ apply(struct cfg *cfg)
 		request_end(cfg, CS_OK, cfg->paths.warnings);
 }
 
-void
-cfg_reload_leave(struct cfg *cfg)
-{
-	char why[80];
-
-	(void) snprintf(why, sizeof why, "node %" PRIu32 ", which removed it from the node list",
-	    cfg->reload.round.asker);
-	if (cfg->ops->command(cfg->host, CS_COMMAND_SHUTDOWN, why, strlen(why)) < 0)
-		cfg->ops->fail(cfg->host, "removed from the node list");
-}
-
 static void
 refuse(struct cfg *cfg, uint32_t from, bool is_newer, const struct buf_reader *in)
 {

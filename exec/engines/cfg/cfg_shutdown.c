@@ -230,3 +230,14 @@ cfg_shutdown_close(struct cfg *cfg, struct cfg_client *client)
 	if (client->asked)
 		question_look(cfg);
 }
+
+void
+cfg_shutdown_removed(struct cfg *cfg)
+{
+	char why[80];
+
+	(void) snprintf(why, sizeof why, "node %" PRIu32 ", which removed it from the node list",
+	    cfg->reload.round.asker);
+	if (cfg->ops->command(cfg->host, CS_COMMAND_SHUTDOWN, why, strlen(why)) < 0)
+		cfg->ops->fail(cfg->host, "removed from the node list");
+}
