@@ -155,7 +155,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_mandir}/man8/corosync-vqsim.8*
 
 %changelog
-* Fri Jan 01 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.5.0-1
+* Mon Jan 04 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.5.0-1
 - Packages of version 0.5.0
 
 * Fri Jan 01 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.4.0-1
