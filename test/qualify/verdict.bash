@@ -111,9 +111,13 @@ needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 # With sbd, a crashed daemon is not restarted.  A lossy node stays while nobody must wait for it.
 may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:!(sbd)|sick:*) ]]; } # FAULT
 
+# The watchdog of systemd restarts a hung daemon whose node Pacemaker does not fence.
+may_be_restarted() { [ "$fencing" = switch ] && kind_is "$id" hang && may_be_forgotten "$a"; }
+
 has_stayed()
 {
-	may_stay "$id" && (($(ms) > last_blow_ms + 60000)) &&
+	may_stay "$id" || may_be_restarted || return 1
+	(($(ms) > last_blow_ms + 60000)) &&
 		status_has "$(others_than "${taken[@]}" | cut -d ' ' -f 1)" node "name=n$a" \
 		    online=true unclean=false
 }
