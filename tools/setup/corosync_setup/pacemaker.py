@@ -158,10 +158,13 @@ def status(host: Host) -> Resources:
     return status_parse(host.call("pacemaker_status"))
 
 
+def _is_stopping(host: Host) -> bool:
+    return bool(host.call("pacemaker_state") == "deactivating")
+
+
 def stop_obstacle(host: Host) -> str | None:
     """Says why a stop of Pacemaker that is under way cannot end."""
-    is_stopping = host.call("pacemaker_state") == "deactivating"
-    return host.call("pacemaker_blocked") if is_stopping else None
+    return host.call("pacemaker_blocked") if _is_stopping(host) else None
 
 
 def start_obstacle(host: Host) -> str | None:
@@ -173,17 +176,29 @@ def start_obstacle(host: Host) -> str | None:
                         "See 'journalctl -u sbd' there.", *said])
 
 
-def stop(run: Run, hosts: list[Host]) -> None:
-    run.do("stop Pacemaker", hosts, ("pacemaker_service", "stop"), ("pacemaker_service", "start"))
-
+def _states_await(hosts: list[Host], *final: str) -> None:
     def faults() -> list[str]:
         if obstacles := list(filter(None, map(stop_obstacle, hosts))):
             raise Failure("\n".join(obstacles))
         return [f"It is {state} on {host.name}." for host in hosts
-                if (state := host.call("pacemaker_state")) not in ("inactive", "failed")]
+                if (state := host.call("pacemaker_state")) not in final]
 
+    until(STOP_PATIENCE_S, "Pacemaker has not stopped", faults)
+
+
+def stop(run: Run, hosts: list[Host]) -> None:
+    run.do("stop Pacemaker", hosts, ("pacemaker_service", "stop"), ("pacemaker_service", "start"))
     if not run.dry:
-        until(STOP_PATIENCE_S, "Pacemaker has not stopped", faults)
+        _states_await(hosts, "inactive", "failed")
+
+
+def stops_await(run: Run, hosts: list[Host]) -> None:
+    """A Pacemaker that is stopping is not active, but still has resources and writes its CIB.
+
+    The stop may be part of a restart.
+    """
+    stopping = run.step("wait until Pacemaker has stopped", list(filter(_is_stopping, hosts)))
+    _states_await(stopping, "inactive", "failed", "active")
 
 
 def start(run: Run, hosts: list[Host]) -> None:
@@ -235,6 +250,7 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
     A controller that remembers the node writes it back there.  With Pacemaker 2.1, crm_node makes
     the controllers forget only if it runs on another node than the DC, so all nodes try.
     """
+    stops_await(run, hosts)
     known = dict(zip(hosts, call_all(hosts, "pacemaker_known", node.id)))
     knowing = run.step(f"remove {node.names[0]} from Pacemaker", [h for h in known if known[h]])
 

@@ -137,6 +137,7 @@ class FinalLeave(Leave):
         return []
 
     def prepare(self, plan: Plan) -> None:
+        pacemaker.stops_await(plan.run, list(self.hosts.values()))
         super().prepare(plan)
         # A reload that is interrupted may still end the daemon there.
         plan.run.way_back += [(host, "service", ("start",)) for host in self.hosts.values()
