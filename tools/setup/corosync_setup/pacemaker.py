@@ -158,13 +158,14 @@ def status(host: Host) -> Resources:
     return status_parse(host.call("pacemaker_status"))
 
 
-def _is_stopping(host: Host) -> bool:
-    return bool(host.call("pacemaker_state") == "deactivating")
+def stopping(hosts: list[Host]) -> list[Host]:
+    """Pacemaker is not active there, but still has resources, and writes its CIB."""
+    return [host for host in hosts if host.call("pacemaker_state") == "deactivating"]
 
 
 def stop_obstacle(host: Host) -> str | None:
     """Says why a stop of Pacemaker that is under way cannot end."""
-    return host.call("pacemaker_blocked") if _is_stopping(host) else None
+    return host.call("pacemaker_blocked") if stopping([host]) else None
 
 
 def start_obstacle(host: Host) -> str | None:
@@ -193,12 +194,9 @@ def stop(run: Run, hosts: list[Host]) -> None:
 
 
 def stops_await(run: Run, hosts: list[Host]) -> None:
-    """A Pacemaker that is stopping is not active, but still has resources and writes its CIB.
-
-    The stop may be part of a restart.
-    """
-    stopping = run.step("wait until Pacemaker has stopped", list(filter(_is_stopping, hosts)))
-    _states_await(stopping, "inactive", "failed", "active")
+    """Waits for the stops that are under way, which may be part of a restart."""
+    hosts = run.step("wait until Pacemaker has stopped", stopping(hosts))
+    _states_await(hosts, "inactive", "failed", "active")
 
 
 def start(run: Run, hosts: list[Host]) -> None:

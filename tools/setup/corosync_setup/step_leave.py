@@ -9,6 +9,7 @@ from . import Failure, fallback, pacemaker, units, witness_state
 from .forecast import DEVICE, WITNESS
 from .host import Host, Unreachable
 from .judge import Danger, Picture, triggered_by_leave
+from .run import names
 from .settings import Settings
 from .steps import Plan, Step
 
@@ -123,14 +124,27 @@ class FinalLeave(Leave):
     def pictures(self, before: Picture) -> list[Picture]:
         return super().pictures(before)[:1]
 
-    def check(self, plan: Plan, before: Picture) -> None:
+    def _failures_check(self) -> None:
         """The other nodes know of the outstanding fence only while their Pacemaker runs."""
-        for host in self.hosts.values() if self.is_judged and not plan.force else ():
+        for host in self.hosts.values():
             if unit := host.call("pacemaker_failed_service"):
                 raise Failure(f"{unit} has failed on {host.name}, so resources may still run "
                               "there. After the removal, Pacemaker could start a second copy. "
                               "Reboot that machine first. If nothing runs there, stop Pacemaker "
                               "there and use --force.")
+
+    def _others_check(self, plan: Plan) -> None:
+        """A Pacemaker that is stopping cannot be told of the removal, and may start again."""
+        others = [host for number, host in plan.hosts.items() if number not in self.hosts]
+        if stopping := pacemaker.stopping(others):
+            raise Failure(f"Pacemaker is still stopping on {names(stopping)}, and could fence the "
+                          "removed node at its next start. Repeat the command when it has stopped "
+                          "or restarted there.")
+
+    def check(self, plan: Plan, before: Picture) -> None:
+        if self.is_judged and not plan.force:
+            self._failures_check()
+            self._others_check(plan)
         super().check(plan, before)
 
     def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
