@@ -48,6 +48,18 @@ is_mute(const struct totem *t)
 	return true;
 }
 
+/* The receivers adopt an accusation (stuck_adopt()), so only the gathering that began with it gives
+ * that cause.  The node stays given up for the rest of its quarantine. */
+static enum totem_cause
+cause_to_send(const struct totem *t, uint32_t slot)
+{
+	const enum totem_cause cause = t->peer[slot].given_up;
+	const bool is_past = cause == TOTEM_CAUSE_FAILED_TO_RECEIVE
+	    && !nodebits_has(&t->gather.accused, slot);
+
+	return is_past ? TOTEM_CAUSE_NONE : cause;
+}
+
 void
 gather_status_fill(struct totem *t, struct wire_status *status)
 {
@@ -82,7 +94,7 @@ gather_status_fill(struct totem *t, struct wire_status *status)
 			continue;
 		status->entry[status->entry_count++] = (struct wire_status_entry) {
 			.node_id = peer->node_id, .flags = flags,
-			.cause = (uint8_t) peer->given_up };
+			.cause = (uint8_t) cause_to_send(t, slot) };
 	}
 }
 

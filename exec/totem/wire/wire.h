@@ -201,7 +201,7 @@ enum wire_status_flag {
 struct wire_status_entry {
 	uint32_t node_id;
 	uint8_t flags;
-	uint8_t cause;		/* WIRE_GIVEN_UP: the reason (enum totem_cause), for the log */
+	uint8_t cause;		/* WIRE_GIVEN_UP: the reason (enum totem_cause), or none */
 	uint16_t zero;		/* Without padding, entries can be compared as bytes. */
 };
 
