@@ -8,12 +8,13 @@ import re
 import shlex
 import shutil
 import subprocess
+from typing import Any
 from xml.etree import ElementTree
 
 from . import Failure, delays
 from .agent import Agent, Requests, command, command_within, must
 from .fencing import CIB_FILE, TRUE
-from .host import Host, call_all
+from .host import Host, Unreachable, call_all
 from .resources import Resources, second_copy
 from .run import Run, names, until
 from .settings import Node
@@ -23,6 +24,7 @@ STOP_PATIENCE_S = 1800
 PATIENCE_S = 300
 NOTICE_S = 5
 STATUS_S = 30
+START_S = 30
 
 
 def _controller() -> str:
@@ -242,21 +244,38 @@ def disable(run: Run, hosts: list[Host]) -> None:
            ("pacemaker_service", "disable"))
 
 
+def _cib_call(run: Run, host: Host, request: str, *arguments: object) -> Any:
+    """Waits for a stopping Pacemaker, which overwrites the CIB, and for a starting one."""
+    answers = []
+
+    def faults() -> list[str]:
+        stops_await(run, [host])
+        try:
+            answers.append(host.call(request, *arguments))
+        except Unreachable:
+            raise
+        except Failure as error:
+            return [str(error)]
+        return []
+
+    until(START_S, f"Pacemaker has not answered on {host.name}", faults)
+    return answers[0]
+
+
 def forget(run: Run, hosts: list[Host], node: Node) -> None:
     """Pacemaker fences each node of its configuration that it does not see at its start.
 
     A controller that remembers the node writes it back there.  With Pacemaker 2.1, crm_node makes
     the controllers forget only if it runs on another node than the DC, so all nodes try.
     """
-    stops_await(run, hosts)
-    known = dict(zip(hosts, call_all(hosts, "pacemaker_known", node.id)))
-    knowing = run.step(f"remove {node.names[0]} from Pacemaker", [h for h in known if known[h]])
+    knowing = run.step(f"remove {node.names[0]} from Pacemaker",
+                       [host for host in hosts if _cib_call(run, host, "pacemaker_known", node.id)])
 
     def faults() -> list[str]:
         found = []
         for host in knowing:
-            if name := host.call("pacemaker_known", node.id):
-                host.call("pacemaker_forget", node.id, name)
+            if name := _cib_call(run, host, "pacemaker_known", node.id):
+                _cib_call(run, host, "pacemaker_forget", node.id, name)
                 found.append(f"{host.name} still lists it.")
         return found
 
