@@ -466,10 +466,28 @@ command_failure_check()	# ARGUMENT...
 
 # --- programs -------------------------------------------------------------------------------------
 
+# Omits the exit of a daemon that the test holds with SIGSTOP, and that systemd therefore aborts.
+hang_aborts_omit()	# LOG...
+{
+	awk 'FNR == 1 || /corosync.service: Sent signal SIGCONT/ { held = "" }
+		/corosync.service: Sent signal SIGSTOP to main process/ { held = $(NF - 4) }
+		index($0, "corosync.service: Killing process " held " (corosync) with signal SIGABRT") {
+			is_aborted = 1
+		}
+		/corosync.service: Main process exited/ {
+			is_expected = is_aborted && /status=6\/ABRT/
+			is_aborted = 0
+			held = ""
+			if (is_expected)
+				next
+		}
+		{ print }' "$@"
+}
+
 crashes_print()
 {
-	grep -h -E 'Traceback|code=dumped|status=(4|6|7|11)/[A-Z]|was ended by signal' \
-	    "$work"/n?/daemon.log "$work/commands"
+	hang_aborts_omit "$work"/n?/daemon.log "$work/commands" |
+		grep -E 'Traceback|code=dumped|status=(4|6|7|11)/[A-Z]|was ended by signal'
 	grep -H 'worker.service: Failed' "$work"/n?/daemon.log | grep -v -F -f "$work/starved"
 }
 
