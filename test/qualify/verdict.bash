@@ -471,9 +471,7 @@ hang_aborts_omit()	# LOG...
 {
 	awk 'FNR == 1 || /corosync.service: Sent signal SIGCONT/ { held = "" }
 		/corosync.service: Sent signal SIGSTOP to main process/ { held = $(NF - 4) }
-		index($0, "corosync.service: Killing process " held " (corosync) with signal SIGABRT") {
-			is_aborted = 1
-		}
+		index($0, "process " held " (corosync) with signal SIGABRT") { is_aborted = 1 }
 		/corosync.service: Main process exited/ {
 			is_expected = is_aborted && /status=6\/ABRT/
 			is_aborted = 0
