@@ -15,7 +15,7 @@ EXTRA_DIST += debian/libcfg-dev.install debian/libcmap-dev.install debian/libcon
 
 dist_pkgdata_SCRIPTS = packaging/stale-programs
 
-# For a build of your own that others upgrade to, say, DEB_VERSION=3.99+0.5.0-1+mine1.
+# For a build of your own that others upgrade to, say, DEB_VERSION=3.99+0.6.0-1+mine1.
 DEB_VERSION =
 # The secret key of gpg that signs the repository.
 DEB_KEY =
