@@ -14,4 +14,5 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/developers/formats.md docs/developers/record.md \
 	docs/developers/debugging-an-engine.md \
 	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md \
-	exec/engines/votequorum/PROTOCOL.md examples/broker/README.md test/KNOWN-FAILURES.md
+	exec/engines/votequorum/PROTOCOL.md examples/broker/README.md test/KNOWN-FAILURES.md \
+	test/twin/README.md

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# The guides are all listed and installed, and their links lead somewhere.  Only NEWS.md
+# The guides are all listed and installed, and the links of all pages lead somewhere.  Only NEWS.md
 # speaks of the versions before 0.3.0.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
@@ -22,9 +22,12 @@ anchors()		# PAGE
 	sed -n 's/^##* //p' "$1" | tr 'A-Z ' 'a-z-' | tr -c -d 'a-z0-9_\n-'
 }
 
+# A build in the source directory unpacks the releases deeper than this in test/.
+pages() { echo ./*.md && find docs examples exec lib python test -maxdepth 3 -name '*.md'; }
+
 dead_links()
 {
-	grep -o '\]([^):]*)' README.md NEWS.md TESTED.md docs/*.md | sed 's/:](/ /; s/)$//' |
+	pages | xargs grep -o '\]([^):]*)' | sed 's/:](/ /; s/)$//' |
 		while read -r page link; do
 			file=${link%%#*} target=$page
 			[ -z "$file" ] || target=$(dirname "$page")/$file
