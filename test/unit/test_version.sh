@@ -3,7 +3,8 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Package managers upgrade only to a higher version.  So that of configure.ac must be above all
-# releases in docs/developers/formats.md, and all files that repeat it must agree.
+# releases in docs/developers/formats.md, and all files that repeat it must agree.  The
+# part of each version in NEWS.md must begin with what its users need first.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
 cd "$(dirname "$0")/../.." || exit 99
@@ -17,7 +18,22 @@ agrees debian/changelog 'cluster-executive (3\.99+\(.*\)-[0-9]*) .*'
 agrees packaging/corosync.spec '%global executive \(.*\)'
 agrees packaging/corosync.spec '\* .* - 3\.99+\(.*\)-[0-9]*'
 agrees python/pyproject.toml 'version = "\(.*\)"'
-agrees NEWS.md '# Upgrading to \(.*\)'
+agrees NEWS.md '## Upgrading to \(.*\)'
+
+# Prints the first two lines of text in a version's part of NEWS.md.
+news_opening()		# HEADING
+{
+	grep . NEWS.md | grep -x -F -A 2 -e "$1" | tail -n +2
+}
+begins_with_steps() { [ "$(news_opening "$1" | head -n 1)" = '### What you must do' ]; }
+states_rolling() { news_opening "$1" | grep -E -q '^A rolling upgrade (works|does not work)'; }
+
+while read -r heading; do
+	ok "\"${heading#* }\" begins with what users must do" begins_with_steps "$heading"
+	ok "and says there whether a rolling upgrade works" states_rolling "$heading"
+done << END
+$(grep -E '^##? ' NEWS.md | tail -n +2)
+END
 
 releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | \([0-9a-f]\{7,\}\) |.*/\2:\1/p' \
     docs/developers/formats.md)
