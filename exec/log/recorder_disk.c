@@ -123,6 +123,17 @@ wishes_serve(void)
 	return wishes;
 }
 
+/* The daemon is about to die, and there may be no successor that leaves the note. */
+static void
+last_store(void)
+{
+	const struct cs_record_head *head = recorder_head();
+	const bool is_stored = history_store() == 0 && disk.config.lives > 0;
+
+	if (is_stored && head != NULL && head->end == CS_RECORD_CRASHED)
+		note_write(&disk.config, head, clock_read_ns(CLOCK_REALTIME));
+}
+
 static void *
 disk_thread(void *unused)
 {
@@ -130,8 +141,10 @@ disk_thread(void *unused)
 	disk.previous_ns = lives_tell(&disk.config);
 	history_save();
 	lives_store(&disk.config);
+	if (disk.advanced)
+		notes_update(&disk.config, 1);
 	if (wishes_serve() & WISH_NOW)
-		(void) history_store();
+		last_store();
 	(void) sem_post(&disk.ended);
 	return unused;
 }
@@ -225,6 +238,9 @@ whole_store_within(const struct recorder_config *config, uint64_t limit_ns)
 		(void) dup2(fds[1], STDIN_FILENO);
 		(void) close_range(STDOUT_FILENO, ~0u, 0);
 		r = whole_store(config);
+		/* Without a record of its own, this is the command that follows a crash. */
+		if (recorder_head() == NULL)
+			notes_update(config, 0);
 		_exit(write(STDIN_FILENO, &r, sizeof r) == sizeof r ? 0 : 1);
 	}
 	limit_ns += (uint64_t) config->bytes * END_BYTE_NS;

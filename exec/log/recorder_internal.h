@@ -10,6 +10,7 @@
 #include "exec/log/recorder.h"
 
 #define RECORDER_RINGS	20u
+#define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */
 
 /* recorder_write.c: the mapped file, or NULL. */
 struct cs_record_head *recorder_head(void);
@@ -29,6 +30,12 @@ int lives_advance(const struct recorder_config *config);
 void lives_store(const struct recorder_config *config);
 /* Makes the names in the state directory durable.  0 or -errno. */
 int lives_sync(const struct recorder_config *config);
+
+/* recorder_notes.c: notes that this run has crashed at that time.  It takes no lock. */
+void note_write(const struct recorder_config *config, const struct cs_record_head *head,
+    uint64_t end_wall_ns);
+/* Makes the notes match the stored runs from the number `first` on, which must all have ended. */
+void notes_update(const struct recorder_config *config, unsigned int first);
 
 /* recorder_history.c: brings the history on disk up to date.  0 or -errno. */
 int history_sync(const struct recorder_config *config);

@@ -21,7 +21,6 @@
 #include "exec/log/record_past.h"
 #include "exec/log/recorder_internal.h"
 
-#define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */
 #define SMALL_BYTES	(8 << 20)	/* for all runs behind that number */
 #define SMALL_SECONDS	(30 * 86400)
 #define WAITING_NAME	CS_RECORD_WAITING_NAME

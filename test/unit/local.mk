@@ -115,7 +115,7 @@ test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHEC
 test_unit_test_recorder_SOURCES = test/unit/test_recorder.c exec/log/log.c exec/log/log_target.c \
 	exec/log/recorder.c exec/log/recorder_keep.c exec/log/recorder_disk.c \
 	exec/log/recorder_history.c exec/log/record_past.c exec/log/pause_watch.c \
-	exec/log/pause_judge.c exec/os/counters.c exec/os/clock.c
+	exec/log/pause_judge.c exec/log/recorder_notes.c exec/os/counters.c exec/os/clock.c
 test_unit_test_recorder_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c \
 	exec/ring/shell_names.c

@@ -16,6 +16,7 @@
 #include <corosync/util/clock.h>
 #include <corosync/util/text.h>
 #include "tools/fplay/fplay_cluster.h"
+#include "tools/fplay/fplay_crashes.h"
 #include "tools/fplay/fplay_explain.h"
 #include "tools/fplay/fplay_fence.h"
 #include "tools/fplay/fplay_find.h"
@@ -35,14 +36,14 @@
 #define SILENCE_S	2u		/* a living daemon records several events in a second */
 
 enum { OPTION_SINCE = 256, OPTION_UNTIL, OPTION_REPORT, OPTION_TIMELINE, OPTION_VERSION,
-	OPTION_EXPLAIN, OPTION_CLUSTER, OPTION_WAIT, OPTION_EXPORT, OPTION_USER };
+	OPTION_EXPLAIN, OPTION_CLUSTER, OPTION_WAIT, OPTION_EXPORT, OPTION_USER, OPTION_CRASHES };
 
 struct options {
 	const char *instance, *user;
 	const char *since, *until;
 	const char *timeline;
 	unsigned int life, wait_s;
-	bool follow, json, with_time, report, explain, cluster, export;
+	bool follow, json, with_time, report, explain, cluster, export, crashes;
 	const char *archive;		/* of the report */
 	char subsystems[LIST_BYTES], events[LIST_BYTES];	/* the lists of `select` */
 	struct fplay_select select;
@@ -76,6 +77,7 @@ usage(FILE *to)
 	    "      --timeline PAGE    write an HTML page that shows the events on a time axis\n"
 	    "  -f, --follow           go on with what the daemon does now\n"
 	    "  -p, --previous N       an earlier life of the daemon; 1 is the last one\n"
+	    "      --crashes          list each N that ended by a crash in the last 30 days\n"
 	    "  -i, --instance NAME    the daemon of this instance\n"
 	    "      --since TIME       14:05, '2026-12-23 14:05:09.5', @1766498709, -90s: before\n"
 	    "      --until TIME       the last event\n"
@@ -141,6 +143,7 @@ option_take(struct options *o, int option)
 	case OPTION_EXPLAIN: o->explain = true; break;
 	case OPTION_CLUSTER: o->cluster = true; break;
 	case OPTION_EXPORT: o->export = true; break;
+	case OPTION_CRASHES: o->crashes = true; break;
 	case OPTION_USER: o->user = optarg; break;
 	case OPTION_WAIT:
 		ok = number_read(optarg, "--wait", 86400, &number);
@@ -198,6 +201,7 @@ options_take(struct options *o, int argc, char **argv)
 		{ "user", required_argument, NULL, OPTION_USER },
 		{ "wait", required_argument, NULL, OPTION_WAIT },
 		{ "export", no_argument, NULL, OPTION_EXPORT },
+		{ "crashes", no_argument, NULL, OPTION_CRASHES },
 		{ "report", optional_argument, NULL, OPTION_REPORT },
 		{ "version", no_argument, NULL, OPTION_VERSION }, { NULL, 0, NULL, 0 },
 	};
@@ -563,6 +567,8 @@ main(int argc, char **argv)
 	replay.options = &options;
 	if (r != 0)
 		return r - 1;
+	if (options.crashes)
+		return fplay_crashes_print(options.instance) ? EXIT_SUCCESS : EXIT_FAILURE;
 	if (options.report)
 		return fplay_report_write(&(struct fplay_report) { .instance = options.instance,
 		    .archive = options.archive, .path = options.path,

@@ -3,6 +3,7 @@ sbin_PROGRAMS += corosync-fplay
 corosync_fplay_SOURCES =
 corosync_fplay_SOURCES += tools/fplay/fplay.c
 corosync_fplay_SOURCES += tools/fplay/fplay_cluster.c tools/fplay/fplay_cluster.h
+corosync_fplay_SOURCES += tools/fplay/fplay_crashes.c tools/fplay/fplay_crashes.h
 corosync_fplay_SOURCES += tools/fplay/fplay_explain.c tools/fplay/fplay_explain.h
 corosync_fplay_SOURCES += tools/fplay/fplay_fence.c tools/fplay/fplay_fence.h
 corosync_fplay_SOURCES += tools/fplay/fplay_file.c tools/fplay/fplay_file.h
