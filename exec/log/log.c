@@ -58,6 +58,7 @@ static struct {
 		[LOG_SUBSYS_STATE] = { "STATE", LOG_DEBUG, -1, -1 },
 		[LOG_SUBSYS_QUORUM] = { "QUORUM", LOG_DEBUG, -1, -1 },
 		[LOG_SUBSYS_QB] = { "QB", LOG_DEBUG, -1, -1 },
+		[LOG_SUBSYS_KNET] = { "KNET", LOG_DEBUG, -1, -1 },
 	},
 	.subsys_count = LOG_SUBSYS_FIXED_COUNT,
 	.crash_syslog_fd = -1,

@@ -25,6 +25,7 @@ enum log_subsys {
 	LOG_SUBSYS_STATE,
 	LOG_SUBSYS_QUORUM,	/* membership lines that tools look for under this tag */
 	LOG_SUBSYS_QB,		/* libqb's own */
+	LOG_SUBSYS_KNET,	/* lines about links that alerts look for under this tag */
 	LOG_SUBSYS_FIXED_COUNT
 };
 

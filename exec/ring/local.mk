@@ -13,4 +13,5 @@ corosync_SOURCES += exec/ring/shell_history.c exec/ring/shell_history.h exec/rin
 corosync_SOURCES += exec/ring/shell_silences.c exec/ring/shell_silences.h \
 	exec/ring/silences_file.c exec/ring/silences_file.h
 corosync_SOURCES += exec/ring/shell_follow.c exec/ring/shell_probes.c exec/ring/shell_standby.c
+corosync_SOURCES += exec/ring/shell_alerts.c exec/ring/shell_alerts.h exec/ring/shell_alerts_links.c
 libcore_la_SOURCES += exec/ring/pathset.c exec/ring/pathset.h

@@ -131,6 +131,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		shell_silences_configuration(&shell->tally.silences, &output->config,
 		    shell_now_ns());
 		shell_lists_configuration(shell, &output->config);
+		shell_alerts_configuration(shell, &output->config);
 		told = shell_log_configuration(shell, &output->config);
 		if (shell->engines == NULL)
 			break;
@@ -143,6 +144,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		shell_record_notice(shell, output);
 		if (!shell_paths_notice(shell, output))
 			shell_log_notice(shell, output);
+		shell_alerts_notice(shell, output);
 		break;
 	}
 }
@@ -251,8 +253,10 @@ run(struct shell *shell)
 		if (shell->engines != NULL && engines_trim_due(shell->engines))
 			process_memory_trim();
 	}
-	if (end_ns >= shell->health_ns)
+	if (end_ns >= shell->health_ns) {
 		shell_health_turn(shell, end_ns);
+		shell_alerts_turn(shell, end_ns);
+	}
 	arm(shell);
 	shell_record_turn(shell, end_ns, shell->engines == NULL || engines_active(shell->engines));
 }

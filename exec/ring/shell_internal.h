@@ -9,6 +9,7 @@
 #include "exec/stats/latency.h"
 #include "exec/ring/pathset.h"
 #include "exec/ring/shell.h"
+#include "exec/ring/shell_alerts.h"
 #include "exec/ring/shell_history.h"
 #include "exec/ring/shell_silences.h"
 #include "exec/stats/token_watch.h"
@@ -59,6 +60,7 @@ struct shell_tally {
 	uint32_t from, to;		/* frames */
 	struct shell_history history;
 	struct shell_silences silences;
+	struct shell_alerts alerts;
 };
 
 /* The sockets of one link. */
@@ -257,6 +259,8 @@ bool shell_locals_have(const struct net_address locals[NET_LOCALS_MAX],
 /* shell_links.c.  0 if a link has opened, or -errno. */
 int shell_links_open(struct shell *shell);
 void shell_links_tell(struct shell *shell);	/* totem gets their present state */
+/* What IP, UDP and encryption add to a frame on this link, which must be open. */
+uint32_t shell_link_overhead_bytes(const struct shell *shell, uint32_t link);
 void shell_links_apply(struct shell *shell);
 /* Tells totem whether the frames of earlier turns still wait for a line. */
 void shell_lines_look(struct shell *shell);

@@ -20,6 +20,20 @@
 
 _Static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
 
+static uint32_t
+headers_bytes(const struct net *net)
+{
+	return net_local(net)->sa.any.sa_family == AF_INET ? NET_HEADERS_IPV4_BYTES
+	    : NET_HEADERS_IPV6_BYTES;
+}
+
+uint32_t
+shell_link_overhead_bytes(const struct shell *shell, uint32_t link)
+{
+	return headers_bytes(links_net(shell->links, link))
+	    + (shell->config.totem.sealed ? NET_SEAL_BYTES : 0);
+}
+
 static struct totem_links
 links_describe(const struct shell *shell)
 {
@@ -34,11 +48,10 @@ links_describe(const struct shell *shell)
 
 		if (net == NULL)
 			continue;
-		headers = net_local(net)->sa.any.sa_family == AF_INET ? NET_HEADERS_IPV4_BYTES
-		    : NET_HEADERS_IPV6_BYTES;
+		headers = headers_bytes(net);
 		links.link[i] = (struct totem_link) {
 			.mtu = shell->fixed_size ? link->net.frame_bytes_max + headers : mtu,
-			.overhead = headers + (shell->config.totem.sealed ? NET_SEAL_BYTES : 0),
+			.overhead = shell_link_overhead_bytes(shell, i),
 			.priority = link->priority,
 		};
 	}

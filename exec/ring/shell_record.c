@@ -91,9 +91,11 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 		break;
 	case TOTEM_TRACE_RETRANSMIT:
 		record_event(traffic, SITE_AGAIN, now_ns, node, trace->a);
+		shell_alerts_retransmit(&tally->alerts, (uint32_t) trace->a);
 		break;
 	case TOTEM_TRACE_REQUEST:
 		record_event(traffic, SITE_MISSING, now_ns, 0, trace->a);
+		shell_alerts_retransmit(&tally->alerts, (uint32_t) trace->a);
 		break;
 	case TOTEM_TRACE_STATE:
 		record_event(events, SITE_STATE, now_ns, node, trace->b, trace->a, trace->c);

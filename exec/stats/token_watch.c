@@ -25,7 +25,8 @@ token_watch_late_ns(struct token_watch *watch, uint64_t now_ns)
 	    || now_ns < last_ns + watch->late_ns || last_ns == watch->said_token_ns)
 		return 0;
 	watch->said_token_ns = last_ns;		/* this delay is reported only once */
-	return now_ns - last_ns;
+	watch->said_late_ns = now_ns - last_ns;
+	return watch->said_late_ns;
 }
 
 static void

@@ -16,6 +16,7 @@ struct token_watch {
 	const struct totem *totem;
 	uint64_t late_ns;		/* 0: delays are not reported */
 	uint64_t said_token_ns;		/* the last token before the delay that was reported last */
+	uint64_t said_late_ns;		/* the length of that delay when it was reported */
 	uint64_t served_ns;		/* the latest one of struct totem_bypass */
 	uint64_t seen_token_ns;		/* the last token that is a part of these sums */
 	/* Each is TOKEN_WATCH_COUNT times an average: how long this node needs for a token, and how

@@ -18,6 +18,7 @@ cluster_tests += test/cluster/client.test test/cluster/crowd.test
 cluster_tests += test/cluster/transport.test
 cluster_tests += test/cluster/loss.test
 cluster_tests += test/cluster/token.test
+cluster_tests += test/cluster/alerts.test test/cluster/crash_report.test
 cluster_tests += test/cluster/alarms.test
 cluster_tests += test/cluster/many.test test/cluster/large.test
 EXTRA_DIST += test/cluster/large.bash test/bench/large

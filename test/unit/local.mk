@@ -40,6 +40,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_votequorum_cases
 unit_tests += test/unit/test_votequorum_forecast
 unit_tests += test/unit/test_work
+unit_tests += test/unit/test_shell_alerts
 unit_tests += test/unit/test_plan test/unit/test_pathset
 unit_tests += test/unit/test_silences
 unit_tests += test/unit/test_quorumtool_witness
@@ -117,6 +118,9 @@ test_unit_test_recorder_SOURCES = test/unit/test_recorder.c exec/log/log.c exec/
 	exec/log/recorder_history.c exec/log/record_past.c exec/log/pause_watch.c \
 	exec/log/pause_judge.c exec/log/recorder_notes.c exec/os/counters.c exec/os/clock.c
 test_unit_test_recorder_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_shell_alerts_SOURCES = test/unit/test_shell_alerts.c exec/ring/shell_alerts.c \
+	exec/ring/shell_alerts_links.c exec/ring/shell_names.c
+test_unit_test_shell_alerts_LDADD = libbase.la $(CHECK_LIBS)
 test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c \
 	exec/ring/shell_names.c
 test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)

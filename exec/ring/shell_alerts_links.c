@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The lines of Corosync 3 about links and their MTU, which have the subsystem KNET.
+ *
+ * Totem reports a link as down only while another one works.  The alerts also expect all links to a
+ * silent or failed node to be down.  A node that has announced its leave, or that a reload has
+ * removed, is no fault and gives no line.
+ *
+ * Each look logs the difference between the known state and the logged one.  So the rate limit may
+ * omit changes, but the last line about a link is right in the end.
+ */
+#include <inttypes.h>
+#include <sys/param.h>
+#include <syslog.h>
+
+#include "exec/base/assert.h"
+#include "exec/ring/shell_internal.h"
+
+#define MTU_STEADY_NS	(2 * SEC_NS)	/* The search for a path's MTU passes other sizes. */
+
+static struct alert_peer *
+peer_find(struct shell_alerts *alerts, uint32_t node_id)
+{
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
+		if (alerts->peer[i].node_id == node_id)
+			return &alerts->peer[i];
+	return NULL;
+}
+
+/* A full table gives up a former member.  There is one, because this node needs no entry. */
+static struct alert_peer *
+peer_add(struct shell_alerts *alerts, uint32_t node_id)
+{
+	struct alert_peer *peer = peer_find(alerts, 0);
+
+	for (size_t i = 0; peer == NULL && i < TOTEM_NODES_MAX; i++)
+		if (!alerts->peer[i].is_member)
+			peer = &alerts->peer[i];
+	cs_assert(peer != NULL);
+	*peer = (struct alert_peer) { .node_id = node_id };
+	return peer;
+}
+
+void
+alerts_link_failed(struct shell *shell, uint32_t node_id, uint32_t link)
+{
+	struct alert_peer *peer = peer_find(&shell->tally.alerts, node_id);
+
+	if (peer != NULL)
+		peer->reported |= (uint8_t) (1u << link);
+}
+
+void
+alerts_links_configuration(struct shell *shell, const struct totem_configuration *config)
+{
+	struct shell_alerts *alerts = &shell->tally.alerts;
+
+	for (size_t i = 0; i < config->left_count; i++) {
+		const enum totem_cause how = config->left[i].how;
+		struct alert_peer *peer = peer_find(alerts, config->left[i].node_id);
+
+		if (peer != NULL && how == TOTEM_CAUSE_LEFT)
+			*peer = (struct alert_peer) { .node_id = 0 };
+		else if (peer != NULL)
+			peer->has_failed = how == TOTEM_CAUSE_SILENT
+			    || how == TOTEM_CAUSE_PORT_CLOSED;
+	}
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
+		alerts->peer[i].is_member = shell_has_member(config, alerts->peer[i].node_id);
+	for (size_t i = 0; i < config->member_count; i++) {
+		const uint32_t node_id = config->members[i].node_id;
+
+		if (node_id != shell->config.totem.node_id && peer_find(alerts, node_id) == NULL)
+			peer_add(alerts, node_id)->is_member = true;
+	}
+}
+
+/* --- the state of the links --- */
+
+/* Corosync 3 calls a link down after half of the token timeout. */
+static uint64_t
+silence_limit_ns(const struct shell *shell)
+{
+	return MAX(shell->config.totem.timing.token_ns / 2, shell->tally.history.probed_ns);
+}
+
+/* The token vouches for each member that it does not bypass. */
+static bool
+member_is_silent(const struct shell *shell, uint32_t node_id, uint64_t now_ns)
+{
+	const struct shell_history *h = &shell->tally.history;
+	const struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+	const uint64_t vouched_ns = node_id == h->bypassed ? h->bypass_ns : h->token_ns;
+	const uint64_t since_ns = MAX(MAX(heard->at_ns, vouched_ns), shell->tally.alerts.awake_ns);
+
+	return heard->node_id == node_id && now_ns > since_ns + silence_limit_ns(shell);
+}
+
+static bool
+peer_is_unreachable(const struct shell *shell, const struct alert_peer *peer, uint64_t now_ns)
+{
+	if (peer->is_member)
+		return member_is_silent(shell, peer->node_id, now_ns);
+	return peer->has_failed || !totem_hears(shell->totem, now_ns, peer->node_id);
+}
+
+/* A link is up only after a new answer, because totem presumes that of a returning node's links. */
+static void
+path_look(struct shell *shell, struct alert_peer *peer, uint32_t link, uint64_t now_ns)
+{
+	const struct totem_path path = totem_path(shell->totem, peer->node_id, link);
+	const uint8_t bit = (uint8_t) (1u << link);
+	struct alert_path *known = &peer->path[link];
+	const bool has_answered = path.round_trips.count != known->answer_count;
+	const uint32_t overhead_bytes = shell_link_overhead_bytes(shell, link);
+
+	known->answer_count = path.round_trips.count;
+	if (!peer->is_member)
+		return;
+	peer->unused = path.state == TOTEM_PATH_UNUSED ? peer->unused | bit : peer->unused & ~bit;
+	if (path.state == TOTEM_PATH_DOWN && ((peer->reported & bit) != 0
+	    || totem_peer(shell->totem, peer->node_id).bridge != 0)) {
+		peer->down |= bit;
+		peer->up &= (uint8_t) ~bit;
+	}
+	if (path.state != TOTEM_PATH_UP || !has_answered)
+		return;
+	peer->up |= bit;
+	peer->down &= (uint8_t) ~bit;
+	peer->reported &= (uint8_t) ~bit;
+	if (path.mtu > overhead_bytes && path.mtu - overhead_bytes != known->data_bytes) {
+		known->data_bytes = path.mtu - overhead_bytes;
+		shell->tally.alerts.mtu_due_ns = now_ns + MTU_STEADY_NS;
+	}
+}
+
+static void
+peer_look(struct shell *shell, struct alert_peer *peer, uint8_t open, uint64_t now_ns)
+{
+	const uint8_t up_before = peer->up;
+
+	for (uint32_t link = 0; open >> link != 0; link++)
+		if ((open >> link & 1) != 0)
+			path_look(shell, peer, link, now_ns);
+	if (peer_is_unreachable(shell, peer, now_ns)) {
+		peer->up = 0;
+		peer->down = (uint8_t) ~peer->unused;
+	}
+	peer->up &= open;
+	peer->down &= open;
+	peer->said_up &= open;
+	peer->said_down &= open;
+	peer->reported &= open;
+	if (peer->up != up_before)
+		shell->tally.alerts.mtu_due_ns = now_ns + MTU_STEADY_NS;
+}
+
+/* --- lines --- */
+
+static void
+best_link_say(struct shell *shell, const struct alert_peer *peer)
+{
+	if (shell->config.link_mode != TOTEM_PASSIVE)
+		return;
+	for (uint32_t link = 0; peer->up >> link != 0; link++)
+		if ((peer->up >> link & 1) != 0
+		    && totem_path(shell->totem, peer->node_id, link).in_use)
+			shell_log(shell, "KNET", LOG_INFO, "host: host: %" PRIu32 " (passive) best "
+			    "link: %" PRIu32 " (pri: %u)", peer->node_id, link,
+			    (unsigned int) shell->config.link[link].priority);
+}
+
+static void
+peer_say(struct shell *shell, struct alert_peer *peer, uint8_t open, uint64_t now_ns)
+{
+	const uint8_t risen = peer->up & ~peer->said_up, fallen = peer->down & ~peer->said_down;
+	const bool is_fault_or_repair = (fallen | (risen & peer->said_down)) != 0;
+
+	if ((risen | fallen) == 0 || !alert_is_due(&peer->full_ns, now_ns))
+		return;
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++) {
+		if ((fallen >> link & 1) != 0)
+			shell_log(shell, "KNET", LOG_INFO, "link: host: %" PRIu32 " link: %" PRIu32
+			    " is down", peer->node_id, link);
+		if ((risen >> link & 1) != 0)
+			shell_log(shell, "KNET", LOG_INFO, "rx: host: %" PRIu32 " link: %" PRIu32
+			    " is up", peer->node_id, link);
+	}
+	if (fallen != 0 && (peer->down | peer->unused | (uint8_t) ~open) == UINT8_MAX)
+		shell_log(shell, "KNET", LOG_WARNING, "host: host: %" PRIu32 " has no active links",
+		    peer->node_id);
+	else if (is_fault_or_repair)
+		best_link_say(shell, peer);
+	peer->said_up = peer->up;
+	peer->said_down = peer->down;
+}
+
+/* Returns the smallest data MTU of the working paths to this peer, or UINT32_MAX. */
+static uint32_t
+peer_mtu_say(struct shell *shell, struct alert_peer *peer)
+{
+	uint32_t least_bytes = UINT32_MAX;
+
+	for (uint32_t link = 0; peer->up >> link != 0; link++) {
+		struct alert_path *path = &peer->path[link];
+
+		if ((peer->up >> link & 1) == 0 || path->data_bytes == 0)
+			continue;
+		if (path->said_bytes != 0 && path->said_bytes != path->data_bytes)
+			shell_log(shell, "KNET", LOG_INFO, "pmtud: PMTUD link change for host: %"
+			    PRIu32 " link: %" PRIu32 " from %" PRIu32 " to %" PRIu32, peer->node_id,
+			    link, path->said_bytes, path->data_bytes);
+		path->said_bytes = path->data_bytes;
+		least_bytes = MIN(least_bytes, path->data_bytes);
+	}
+	return least_bytes;
+}
+
+static void
+mtu_say(struct shell *shell, uint64_t now_ns)
+{
+	struct shell_alerts *alerts = &shell->tally.alerts;
+	const bool is_steady = alerts->mtu_due_ns != 0 && now_ns >= alerts->mtu_due_ns;
+	uint32_t least_bytes = UINT32_MAX;
+
+	if (!is_steady || !alert_is_due(&alerts->mtu_full_ns, now_ns))
+		return;
+	alerts->mtu_due_ns = 0;
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
+		const uint32_t bytes = peer_mtu_say(shell, &alerts->peer[i]);
+
+		least_bytes = MIN(least_bytes, bytes);
+	}
+	if (least_bytes == UINT32_MAX || least_bytes == alerts->said_mtu_bytes)
+		return;
+	alerts->said_mtu_bytes = least_bytes;
+	shell_log(shell, "KNET", LOG_INFO, "pmtud: Global data MTU changed to: %" PRIu32,
+	    least_bytes);
+}
+
+static bool
+is_removed(struct shell *shell, uint32_t node_id)
+{
+	return !shell->config.totem.learn_peers && shell_lists_find(shell, node_id) == NULL;
+}
+
+void
+alerts_links_turn(struct shell *shell, uint64_t now_ns, uint64_t late_ns)
+{
+	struct shell_alerts *alerts = &shell->tally.alerts;
+	uint8_t open = 0;
+
+	/* The members do not answer a node that has left. */
+	if (totem_state(shell->totem) == TOTEM_IDLE)
+		return;
+	/* A node that did not listen accuses nobody. */
+	if (late_ns > silence_limit_ns(shell) / 4)
+		alerts->awake_ns = now_ns;
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++)
+		if (links_net(shell->links, link) != NULL)
+			open |= (uint8_t) (1u << link);
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
+		struct alert_peer *peer = &alerts->peer[i];
+
+		if (peer->node_id == 0)
+			continue;
+		if (is_removed(shell, peer->node_id)) {
+			*peer = (struct alert_peer) { .node_id = 0 };
+			continue;
+		}
+		peer_look(shell, peer, open, now_ns);
+		peer_say(shell, peer, open, now_ns);
+	}
+	mtu_say(shell, now_ns);
+}
