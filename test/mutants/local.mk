@@ -2,7 +2,7 @@
 # Deliberate bugs in the production sources.  All of them: make check-mutants.  Some: make check.
 # MUTANTS="NAME NAME:PROPERTY ...": those.
 mutants_programs = test/sim/vs test/sim/vc test/sim/scenario test/unit/test_cpg \
-	test/unit/test_votequorum_forecast test/sim/predict \
+	test/unit/test_votequorum_forecast test/unit/test_votequorum_verdicts test/sim/predict \
 	test/unit/test_votequorum_engine test/unit/test_votequorum_rules test/sim/bounds \
 	test/unit/test_totem test/sim/lines test/unit/test_loans test/unit/test_stall
 mutants_linked = $(subst /,_,$(mutants_programs)) cfg_la cpg_la votequorum_la libcpg_la \

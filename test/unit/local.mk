@@ -38,7 +38,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_backlog test/unit/test_window test/unit/test_stall test/unit/test_wait \
 	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules \
 	test/unit/test_votequorum_cases
-unit_tests += test/unit/test_votequorum_forecast
+unit_tests += test/unit/test_votequorum_forecast test/unit/test_votequorum_verdicts
 unit_tests += test/unit/test_work
 unit_tests += test/unit/test_shell_alerts
 unit_tests += test/unit/test_plan test/unit/test_pathset
@@ -154,6 +154,11 @@ test_unit_test_votequorum_forecast_SOURCES = test/unit/test_votequorum_forecast.
 test_unit_test_votequorum_forecast_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_cases_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_rules_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
+test_unit_test_votequorum_verdicts_SOURCES = test/unit/test_votequorum_verdicts.c \
+	test/unit/votequorum_rings.c test/unit/votequorum_rings.h
+test_unit_test_votequorum_verdicts_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
+TESTS += test/unit/test_votequorum_released.sh
+EXTRA_DIST += test/unit/test_votequorum_released.sh test/unit/votequorum_released.c
 
 # The libraries.  A test with sources of a library contains the functions that these call.
 test_unit_test_confdb_names_LDADD = lib/confdb/confdb_names.lo $(CHECK_LIBS) -lpthread

@@ -17,7 +17,11 @@ votequorum_rules = exec/engines/votequorum/votequorum_future.c exec/engines/vote
 	exec/engines/votequorum/votequorum_predict.c exec/engines/votequorum/votequorum_predict.h \
 	exec/engines/votequorum/votequorum_propose.c exec/engines/votequorum/votequorum_record.c \
 	exec/engines/votequorum/votequorum_ring.c exec/engines/votequorum/votequorum_ring.h \
-	exec/engines/votequorum/votequorum_rules.c exec/engines/votequorum/votequorum_rules.h
+	exec/engines/votequorum/votequorum_rules.c exec/engines/votequorum/votequorum_rules.h \
+	exec/engines/votequorum/votequorum_majority.c exec/engines/votequorum/votequorum_members.c \
+	exec/engines/votequorum/votequorum_outweigh.c exec/engines/votequorum/votequorum_tally.c \
+	exec/engines/votequorum/votequorum_side.c exec/engines/votequorum/votequorum_side.h \
+	exec/engines/votequorum/votequorum_verdict.c exec/engines/votequorum/votequorum_verdict.h
 noinst_LTLIBRARIES += libvotequorumrules.la
 libvotequorumrules_la_SOURCES = $(votequorum_rules)
 votequorum_la_SOURCES += $(votequorum_rules) exec/engines/votequorum/votequorum_question.c

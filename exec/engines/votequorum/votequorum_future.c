@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The cluster after each step of a prediction.  This file keeps what each daemon would announce and
- * store.  The rules are those of votequorum_ring.c, votequorum_propose.c and votequorum_rules.c.
+ * store.  The rules are those of votequorum_ring.h and votequorum_rules.h.
  */
 #include <errno.h>
 #include <stdlib.h>

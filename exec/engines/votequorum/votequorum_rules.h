@@ -2,11 +2,12 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Which ring has quorum.  These are pure functions: no I/O, no clock, no memory.
- * PROTOCOL.md has the rule and its terms.
+ * Section 1 of PROTOCOL.md has the rules R1 to R31 and their terms.
  */
 #ifndef ENGINES_VOTEQUORUM_RULES_H
 #define ENGINES_VOTEQUORUM_RULES_H
 #include "exec/base/votes.h"
+#include "exec/engines/votequorum/votequorum_verdict.h"
 
 /* What a member announces about itself. */
 #define VQ_INFO_WAITED		1u	/* it has been in a ring with quorum since its start */
@@ -14,13 +15,13 @@
 #define VQ_INFO_DEVICE_ALIVE	4u	/* which has polled in time, */
 #define VQ_INFO_DEVICE_VOTES	8u	/* votes for this ring, */
 #define VQ_INFO_MASTER_WINS	16u	/* and may decide alone */
-#define VQ_INFO_BOUND		64u	/* it does not count at present */
+#define VQ_INFO_BOUND		64u	/* an absent node may still count on it (R29) */
 #define VQ_INFO_SETS		128u	/* its version has the message SETS */
-#define VQ_INFO_REMEMBERS	256u	/* it has stored the voters */
-#define VQ_INFO_RULES_3		512u	/* it has the rules that `has_elder` switches off */
+#define VQ_INFO_REMEMBERS	256u	/* it has stored voters; if not, see R27 */
+#define VQ_INFO_RULES_3		512u	/* it is newer than the early 0.2.0 (section 8) */
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_RUNS		2048u	/* it reads runs of voters */
-#define VQ_INFO_RULES_4		4096u	/* it has the rules that all members must have */
+#define VQ_INFO_RULES_4		4096u	/* it has R21 and the exception in R8 */
 #define VQ_INFO_WITNESS		8192u	/* it has the rules of witnesses, and the message STAND */
 #define VQ_INFO_LOWERED		16384u	/* STATE: raised votes have fallen in that earlier ring */
 #define VQ_INFO_OUTDATED	32768u	/* it is bound because of its file, which no time ends */
@@ -53,31 +54,37 @@ struct vq_ring {
 	struct vq_voters file[VQ_FILES_MAX];	/* of the members, each once */
 	size_t file_count;
 	bool too_many_files;
-	bool has_elder;			/* a member lacks VQ_INFO_RULES_3 */
-	/* All members have seen these nodes end.  Those with a vote here left in good order. */
+	bool has_elder;			/* a member lacks VQ_INFO_RULES_3, so old rules apply */
+	/* All members have seen these nodes stop.  Their `votes` are not votes: 1 means that the
+	 * node shut down cleanly (R16). */
 	struct vq_voters ended;
 	uint32_t raised_votes;		/* an administrator expects so many; 0: none does */
 	uint32_t least_votes;		/* see struct vq_settings */
-	uint64_t witness_file;		/* it has the vote in the voters of this file; 0: in none */
+	uint64_t witness_file;		/* the ring has won the witness of this file; 0: of none */
 	bool wait_for_all;
 };
 
+/* The rules that deny quorum, grouped by what the rest of the engine does about them. */
 enum vq_lack {
 	VQ_LACK_NOTHING,
-	VQ_LACK_VOTES,
-	VQ_LACK_OLD_VOTES,		/* the target would give quorum */
-	VQ_LACK_FILE_VOTES,		/* in a set that a file proposes */
-	VQ_LACK_ALL_NODES,		/* wait_for_all */
-	VQ_LACK_MEMORY,			/* the votes of members that may have lost their disks */
-	VQ_LACK_FREEDOM,		/* the votes of members that do not count at present */
+	VQ_LACK_VOTES,			/* R22 to R25 */
+	VQ_LACK_OLD_VOTES,		/* the same, with a proposed file as the target */
+	VQ_LACK_FILE_VOTES,		/* R20, R21 and R26: votes in a file */
+	VQ_LACK_ALL_NODES,		/* R28: wait_for_all */
+	VQ_LACK_MEMORY,			/* R27: votes of members that may have lost their disks */
+	VQ_LACK_FREEDOM,		/* R29: votes of bound members */
 };
 
 struct vq_result {
-	enum vq_lack lack;
-	const struct vq_voters *voters;	/* of the ring; the numbers are theirs */
+	enum vq_lack lack;		/* VQ_LACK_NOTHING: the ring is quorate */
+	enum vq_rule rule;		/* the one of R20 to R31 that decided */
+	/* The one of R1 to R19 by which the ring failed the set of R22 or R25, or by which a
+	 * quorate ring satisfies the current set.  Otherwise it is VQ_RULE_NONE. */
+	enum vq_rule set_rule;
+	const struct vq_voters *voters;	/* the set in the ring to which the numbers refer */
 	uint32_t expected_votes;
 	uint32_t total_votes;		/* of the members, with the device's */
-	uint32_t quorum_votes;		/* so many are needed */
+	uint32_t quorum_votes;		/* a majority, or 1; R3 to R18 may need fewer */
 };
 
 /* Forced voters name the witness of their file, but do not count on it. */
@@ -94,29 +101,36 @@ vq_flags_unbound(uint32_t flags)
 	return (flags & VQ_INFO_OUTDATED) != 0 ? flags : flags & ~VQ_INFO_BOUND;
 }
 
-/* --- votequorum_rules.c --- */
+/* --- votequorum_members.c --- */
 
 const struct vq_member *vq_member_find(const struct vq_ring *ring, uint32_t node_id);
 bool vq_any_has(const struct vq_ring *ring, uint32_t flag);
 bool vq_all_have(const struct vq_ring *ring, uint32_t flag);
-struct vq_result vq_decide(const struct vq_ring *ring);
-/* Would the ring have quorum without the members that are `out`, by their places?  The device's
- * votes count only with `device`. */
-bool vq_holds(const struct vq_ring *ring, const bool out[VQ_NODES_MAX], bool device);
-/* Is no node of any set absent? */
-bool vq_is_whole(const struct vq_ring *ring);
-/* May the ring change the voters? */
-bool vq_may_change(const struct vq_ring *ring);
-/* Those for which wait_for_all waits. */
+/* Does a member have this file, for which it is not stale? */
+bool vq_is_in_use(const struct vq_ring *ring, const struct vq_voters *file);
+/* Returns the voters for which wait_for_all waits. */
 const struct vq_voters *vq_voters_awaited(const struct vq_ring *ring);
-/* The file that should become the next set of voters, or NULL. */
-const struct vq_voters *vq_file_due(const struct vq_ring *ring);
-/* Would the members have quorum in this set alone? */
-bool vq_has_quorum(const struct vq_ring *ring, const struct vq_voters *voters);
+
+/* --- votequorum_tally.c --- */
+
 /* The votes of the members in this set, without the device's. */
 uint32_t vq_members_votes(const struct vq_ring *ring, const struct vq_voters *voters);
-/* Whether a member has this file, and it is not outdated. */
-bool vq_is_in_use(const struct vq_ring *ring, const struct vq_voters *file);
+/* Is no node of any set absent? */
+bool vq_is_whole(const struct vq_ring *ring);
+
+/* --- votequorum_rules.c --- */
+
+/* Is the ring quorate, and by which rule? */
+struct vq_result vq_decide(const struct vq_ring *ring);
+/* Would the ring pass R20 to R26 without its bound members, and without those that are `out` by
+ * their index (NULL: none)?  The device's votes count only with `device`. */
+bool vq_holds(const struct vq_ring *ring, const bool out[VQ_NODES_MAX], bool device);
+/* Would the members have quorum in this set alone, by R1 to R6? */
+bool vq_has_quorum(const struct vq_ring *ring, const struct vq_voters *voters);
+/* May the ring change the voters? */
+bool vq_may_change(const struct vq_ring *ring);
+/* The file that should become the next set of voters, or NULL. */
+const struct vq_voters *vq_file_due(const struct vq_ring *ring);
 
 /* --- votequorum_propose.c --- */
 
