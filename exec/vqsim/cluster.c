@@ -208,10 +208,15 @@ host_spare_set(struct cs_host *host UNUSED, const uint32_t *node_ids UNUSED, siz
 {
 }
 
+/* Of the flight record, only the last decision about quorum is kept. */
 static void
-host_record(const struct cs_host *host, const char *text, uint64_t a, uint64_t b)
+host_record(const struct cs_host *host, const char *text, uint64_t a UNUSED, uint64_t b UNUSED)
 {
-	(void) host, (void) text, (void) a, (void) b;
+	static const char prefix[] = "quorum: ";
+	struct cs_host *node = cluster_node(host->cluster, host->id, false);
+
+	if (strncmp(text, prefix, strlen(prefix)) == 0)
+		(void) snprintf(node->rules, sizeof node->rules, "%s", text + strlen(prefix));
 }
 
 static const struct cs_host_ops host_ops = {
@@ -432,6 +437,7 @@ cluster_up(struct cs_host *node)
 	if (node->up)
 		return true;
 	node->instance = NULL;
+	node->rules[0] = '\0';
 	node->first_ring_seq = node->cluster->ring_seq + 1;
 	r = engine->init(node, &node->instance);
 	if (r < 0)

@@ -46,6 +46,7 @@ struct cs_host {			/* a node */
 	struct cs_ring_id ring;
 	uint64_t first_ring_seq;	/* since its start */
 	struct cs_quorum quorum;
+	char rules[128];		/* that decided last, as the engine has recorded them */
 	bool synchronises;		/* sync_process() has not returned 0 yet */
 	const char *storing;		/* the name of the file that is being written; or NULL */
 	struct kept_file file[2];	/* They survive a restart. */

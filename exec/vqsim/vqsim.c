@@ -162,6 +162,29 @@ show(struct session *session, const char *title, bool always)
 	memcpy(session->before, text, sizeof text);
 }
 
+/* Prints the rules of the engine's PROTOCOL.md that have decided for each partition. */
+static void
+rules_show(const struct cluster *cluster)
+{
+	bool any = false;
+
+	for (unsigned int i = 0; i < CLUSTER_PARTITIONS_MAX; i++) {
+		const struct cs_host *member = cluster_member(cluster, i);
+
+		if (member == NULL)
+			continue;
+		any = true;
+		if (member->instance == NULL)
+			printf("partition %u: no quorum provider\n", i);
+		else if (cluster->forms[i])
+			printf("partition %u: not decided yet\n", i);
+		else
+			printf("partition %u: %s\n", i, member->rules);
+	}
+	if (!any)
+		printf("no node is up\n");
+}
+
 /* --- commands --- */
 
 /* "[partition:]id,id...": the ids.  Returns how many, or 0 after a message. */
@@ -349,6 +372,7 @@ help(void)
 	    "autofence on|off        nodes without quorum fail when others have it\n"
 	    "assert on|off           end with status 2 when two partitions have quorum\n"
 	    "show                    print all partitions\n"
+	    "why                     print the rules that have decided for each partition\n"
 	    "exit\n");
 }
 
@@ -380,6 +404,8 @@ command(struct session *session, char **words, size_t count)
 		session->asserts = is_on(words + 1, count - 1, session->asserts);
 	} else if (strcmp(words[0], "show") == 0) {
 		show(session, NULL, true);
+	} else if (strcmp(words[0], "why") == 0) {
+		rules_show(&session->cluster);
 	} else if (strcmp(words[0], "help") == 0) {
 		help();
 	} else if (strcmp(words[0], "exit") == 0 || strcmp(words[0], "quit") == 0) {

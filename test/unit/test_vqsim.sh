@@ -147,6 +147,40 @@ the partition would have no quorum with this number
 0: nodes 1 2 3 4 5; 5 of 5 votes, 3 needed: quorate
 END
 
+expect 'the rules that have decided' 0 4 'auto_tie_breaker: 1' 'split 1:3,4\nwhy' <<'END'
+0: nodes 1 2 3 4; 4 of 4 votes, 3 needed: quorate
+0: nodes 1 2; 2 of 4 votes, 3 needed: quorate
+1: nodes 3 4; 2 of 4 votes, 3 needed: NOT quorate
+partition 0: R31 (quorate) by R4 (half with the tie breaker)
+partition 1: R22 (no quorum in the current set) by R7 (too few votes)
+END
+
+# The answer to "why" after these commands.
+decided() {			# NODES SETTINGS COMMANDS WANTED
+	conf "$1" "$2" >"$dir/conf"
+	seen=$(printf '%b\nwhy\n' "$3" | timeout 20 "$vqsim" -c "$dir/conf" 2>&1 | tail -n 1)
+	[ "$seen" = "$4" ] || fail "why: '$seen' instead of '$4'"
+}
+decided 2 "$witness" 'split 1:2' 'partition 1: R31 (quorate) by R3 (half with the witness)'
+decided 2 'device { model: net; votes: 1 }' 'down 2\nqdevice on 1' \
+    'partition 0: R31 (quorate) by R2 (majority with the device)'
+decided 3 '' 'down 2,3\nexpected 0 1' 'partition 0: R30 (forced quorum) by R1 (majority)'
+decided 3 'wait_for_all: 1' 'down 1,2,3\nup 1,2' 'partition 0: R28 (wait_for_all)'
+decided 3 '' 'down 1,2,3' 'no node is up'
+
+# The specification, the names that the engine records, and the source have the same rules.
+engine=$(dirname "$0")/../../exec/engines/votequorum
+sed -n 's/^| R\([0-9]*\) | \([^|]*\) |.*/\1 \2/p' "$engine/PROTOCOL.md" >"$dir/wanted"
+sed -n 's/^	\(VQ_RULE_[A-Z_]*\) = \([1-9][0-9]*\),/\1 \2/p' "$engine/votequorum_verdict.h" |
+	while read -r name number; do
+		sed -n "s/^	\[$name\] = \"\(.*\)\",/$number \1/p" "$engine/votequorum_verdict.c"
+		cat "$engine"/*.c | sed -n "/^	*\/\* R$number: /,/return /p" |
+			grep -q -w "$name" || echo "The code of R$number does not return $name."
+	done >"$dir/out"
+[ -s "$dir/out" ] && diff "$dir/wanted" "$dir/out" || {
+	fail "the rules of PROTOCOL.md are not those of the source"
+}
+
 # What the log says behind the numbers of votes after the last command.
 logged() {			# TEXT NODES SETTINGS COMMANDS WANTED
 	conf "$2" "$3" >"$dir/conf"
@@ -234,11 +268,12 @@ quorum { provider: corosync_votequorum }
 END
 cat >"$dir/wanted" <<'END'
 0: nodes 1; no quorum provider: it continues
+partition 0: no quorum provider
 0: nodes 1; no quorum provider: it continues
 1: nodes 2; no quorum provider: it continues
 2 partitions continue at the same time
 END
-voteless 'up 1\nassert on\nup 1:2\n'
+voteless 'up 1\nwhy\nassert on\nup 1:2\n'
 
 "$vqsim" -c "$dir/none" </dev/null >/dev/null 2>"$dir/errors"
 [ $? = 1 ] && grep -q 'cannot be read' "$dir/errors" || {

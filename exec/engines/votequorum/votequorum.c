@@ -102,6 +102,8 @@ spare_tell(const struct vq *vq)
 void
 vq_compute(struct vq *vq)
 {
+	const struct vq_result before = vq->result;
+
 	if (!vq->active) {
 		vq_store(vq);
 		return;
@@ -109,6 +111,7 @@ vq_compute(struct vq *vq)
 	votes_learn(vq);
 	vq_names_look(vq);
 	vq->result = vq_decide(&vq->ring);
+	vq_result_record(vq, &before);
 	if (vq->result.lack == VQ_LACK_NOTHING)
 		vq_flag_all(vq, vq_ring_quorate(&vq->ring));
 	spare_tell(vq);

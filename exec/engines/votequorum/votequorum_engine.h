@@ -123,6 +123,7 @@ struct vq {
 	size_t node_count;
 	struct vq_ring ring;		/* the last one that was synchronised */
 	struct vq_result result;	/* of that ring */
+	uint64_t recorded_seq;		/* the flight record has a result of this ring */
 	bool mixed;			/* one of its members has version 1 */
 	bool active;			/* it has not ended */
 	struct cs_ring_id ring_id;	/* of the newest ring, */
@@ -334,10 +335,12 @@ uint64_t vq_device_wait_ns(const struct vq *vq);
 uint64_t vq_device_lease(struct vq *vq, uint64_t now_ns);
 void vq_device_expire(struct vq *vq, uint64_t now_ns);
 
-/* votequorum_report.c: log lines and keys */
+/* votequorum_report.c: log lines, keys and the flight record */
 /* Log the result, as soon as the voters have followed the change of the ring. */
 void vq_report(struct vq *vq);
 void vq_report_now(struct vq *vq);
+/* Write the deciding rules to the flight record, unless it has the same result of this ring. */
+void vq_result_record(struct vq *vq, const struct vq_result *before);
 /* Say for what quorum waits, and until when at most. */
 void vq_waits_report(struct vq *vq, uint64_t now_ns);
 void vq_keys_set(struct vq *vq);

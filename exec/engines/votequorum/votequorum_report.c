@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What an administrator sees of quorum: log lines and keys.
+ * What an administrator sees of quorum: log lines, keys and the flight record.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -273,6 +273,32 @@ vq_report(struct vq *vq)
 		vq_report_now(vq);
 	else if (vq->timer[VQ_TIMER_REPORT] == 0)
 		vq_timer_set(vq, VQ_TIMER_REPORT, vq_now_ns(vq) + DELAY_MAX_NS);
+}
+
+/* --- the flight record --- */
+
+static bool
+is_same_result(const struct vq_result *a, const struct vq_result *b)
+{
+	return a->rule == b->rule && a->set_rule == b->set_rule
+	    && a->total_votes == b->total_votes && a->expected_votes == b->expected_votes;
+}
+
+/* corosync-vqsim prints the text after "quorum: " for its command "why". */
+void
+vq_result_record(struct vq *vq, const struct vq_result *before)
+{
+	const struct vq_result *result = &vq->result;
+	struct text text = TEXT_NEW(128);
+
+	if (vq->recorded_seq == vq->ring_id.seq && is_same_result(result, before))
+		return;
+	vq->recorded_seq = vq->ring_id.seq;
+	text_add(&text, "quorum: R%d (%s)", (int) result->rule, vq_rule_name(result->rule));
+	if (result->set_rule != VQ_RULE_NONE)
+		text_add(&text, " by R%d (%s)", (int) result->set_rule,
+		    vq_rule_name(result->set_rule));
+	vq->ops->record(vq->host, text.str, result->total_votes, result->expected_votes);
 }
 
 /* --- keys --- */
