@@ -11,6 +11,7 @@
 # shellcheck source=test/cluster/setup.bash
 . "$here/setup.bash"
 
+# The disturbance `older` needs daemons that neither probe a reload nor predict quorum.
 release=8eabeb20
 release_tree=${RELEASED:-$BUILD/test/cluster/released}/$release
 shape='' disturbances='' is_spoilt=yes nodes=() older_nodes=()

@@ -145,6 +145,12 @@ upgrade_8eabeb20_begin()	# N
 	    "corosync-replicatool corosync-witness test/replica/worker"
 }
 
+upgrade_cc9ba3df_begin()	# N
+{
+	upgrade_checks_begin "$1" cc9ba3df \
+	    "corosync-replicatool corosync-witness test/replica/worker"
+}
+
 # --- programs -------------------------------------------------------------------------------------
 
 # run I VERSION PATH ARGUMENT...: runs a program with the libraries of its version on node I.  Its

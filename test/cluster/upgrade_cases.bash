@@ -263,6 +263,7 @@ shared_start()		# W NODE VERSION [OPTION...]
 
 counts_nodes() { says "\"by_nodes\": $1" 2 new corosync-replicatool status test --json; }
 
+# Libraries up to 0.4.0 give each replica a vote.
 case_doubled()
 {
 	local i judge

@@ -159,7 +159,8 @@ votes_set()
 	    run "$1" "$2" corosync-quorumtool -v "$4" -n "$3"
 }
 
-# Node 2 has two of four votes.  Releases up to 0.4.0 cannot be asked.
+# Node 2 has two of four votes.  Releases up to 0.4.0 cannot be asked, and the tests of later ones
+# set release_predicts.
 prediction_check()	# VERSION OF NODE 1
 {
 	local new=1 old=2 tool=(new corosync-quorumtool --predict)
@@ -168,7 +169,13 @@ prediction_check()	# VERSION OF NODE 1
 	ok_said "it knows the vital node" says '"vital": \[2\]' "$new" "${tool[@]}" ''
 	# This request is as long as that of a quorum device.
 	run "$old" "${tool[@]}" "$(printf '%-271s' leave=3)"
-	ok_said "an old daemon refuses the question" said 'is too old'
+	if [ -z "${release_predicts-}" ]; then
+		ok_said "an old daemon refuses the question" said 'is too old'
+		return
+	fi
+	ok_said "an old daemon predicts the same" said '"yes", "votes": 3'
+	ok_said "the old tool gets that from a new daemon" \
+	    says '"yes", "votes": 3' "$new" old "${tool[@]:1}" leave=3
 }
 
 # Nodes 1 and 3 have this version, and nodes 2 and 4 the other one.  The test runs this with both

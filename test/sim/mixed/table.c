@@ -44,7 +44,8 @@ totem_peer(const struct totem *totem, uint32_t node_id)
 #define LATER_CAUSES	0u
 #endif
 
-/* No release remembers a refusal. */
+#if defined(RELEASE_875ddae3) || defined(RELEASE_8eabeb20)
+/* These releases do not remember a refusal. */
 static uint64_t
 totem_missed_version(const struct totem *totem)
 {
@@ -58,7 +59,7 @@ totem_outdated_override(struct totem *totem)
 	(void) totem;
 }
 
-/* No release has probation. */
+/* They have no probation. */
 static void
 totem_probation_allow(struct totem *totem, bool is_allowed)
 {
@@ -73,6 +74,7 @@ totem_probation_end(struct totem *totem, uint64_t now_ns)
 	(void) now_ns;
 	return false;
 }
+#endif
 
 /* A full path would find the release's own copy. */
 #include "table.h"
