@@ -39,6 +39,8 @@ enum cfg_message {
 	CFG_MESSAGE_COUNT
 };
 
+#define CFG_KEY_UNUSABLE	"the new key cannot be used"
+
 #define CFG_VERSION_KILL	2u	/* versions of this engine: kill messages */
 #define CFG_VERSION_RELOAD	3u	/* and those up to CFG_MESSAGE_DIFFERENCE */
 #define CFG_VERSION_KEY		4u	/* the secret key can change */
@@ -230,6 +232,13 @@ void cfg_switched_take(struct cfg *cfg);
 /* The ring has ended. */
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
+
+/* cfg_vote.c */
+/* Votes yes, unless the file has a new key that cannot be used. */
+void cfg_vote_agree(struct cfg *cfg);
+void cfg_vote_refuse(struct cfg *cfg, enum cfg_vote refusal, const char *why);
+/* Lets the asking node vote when all other members have agreed. */
+void cfg_vote_last(struct cfg *cfg);
 
 /* cfg_look.c */
 void cfg_look_begin(struct cfg *cfg, enum cfg_purpose purpose);

@@ -46,7 +46,6 @@
 #define REFUSED_NS	(10 * SEC_NS)	/* until frames with another key are a reason again */
 #define TOKEN_KEY	"totem.token"
 #define ERROR_KEY	"config.reload_error_message"
-#define KEY_UNUSABLE	"the new key cannot be used"
 
 /* --- steps that several states share --------------------------------------------------------- */
 
@@ -98,48 +97,18 @@ request_end(struct cfg *cfg, cs_error_t error, const char *why)
 	request_close(cfg, error);
 }
 
-/* An empty text agrees.  Otherwise the vote is `refusal`. */
-static void
-vote_send(struct cfg *cfg, enum cfg_vote refusal, const char *why)
-{
-	uint8_t body[13];
-	struct buf_writer out = buf_writer(body, sizeof body);
-
-	cfg_state_enter(cfg, CFG_RELOAD_VOTED);
-	/* The asking node has accepted its key before. */
-	if (why[0] == '\0' && cfg->reload.round.asker != cfg->ops->node_id(cfg->host)
-	    && !cfg_key_accept(cfg))
-		why = KEY_UNUSABLE;
-	buf_put_u32(&out, cfg->reload.round.asker);
-	buf_put_u64(&out, cfg->reload.round.number);
-	buf_put_u8(&out, (uint8_t) (why[0] == '\0' ? CFG_VOTE_YES : refusal));
-	cfg_send(cfg, CFG_MESSAGE_VOTE, body, sizeof body,
-	    why[0] == '\0' && cfg->remarks.own != NULL ? cfg->remarks.own : why);
-}
-
-static void
-vote_last(struct cfg *cfg)
-{
-	if (cfg->reload.round.agreed_count + 1 != cfg->reload.round.member_count)
-		return;
-	if (cfg->reload.key_is_new)
-		(void) cfg->ops->config_key(cfg->host, CS_KEY_GREET);
-	if (cfg->reload.state == CFG_RELOAD_COLLECTING)
-		vote_send(cfg, CFG_VOTE_NO, cfg->remarks.mistake);
-}
-
 static void
 paths_decide(struct cfg *cfg, enum cfg_verdict verdict, const char *why)
 {
 	if (verdict == CFG_WAIT) {
 		cfg_state_enter(cfg, CFG_RELOAD_PROBING);
 	} else if (verdict == CFG_REFUSE) {
-		vote_send(cfg, CFG_VOTE_UNREACHED, why);
+		cfg_vote_refuse(cfg, CFG_VOTE_UNREACHED, why);
 	} else if (cfg->reload.round.asker != cfg->ops->node_id(cfg->host)) {
-		vote_send(cfg, CFG_VOTE_NO, "");
+		cfg_vote_agree(cfg);
 	} else {
 		cfg_state_enter(cfg, CFG_RELOAD_COLLECTING);
-		vote_last(cfg);
+		cfg_vote_last(cfg);
 	}
 }
 
@@ -160,7 +129,7 @@ request_fail(struct cfg *cfg, cs_error_t error, const char *why)
 
 	text_add(&text, "node %" PRIu32 ": %s", cfg->ops->node_id(cfg->host), why);
 	if (cfg->reload.round.open)
-		vote_send(cfg, CFG_VOTE_NO, why);
+		cfg_vote_refuse(cfg, CFG_VOTE_NO, why);
 	else
 		request_end(cfg, error, text.str);
 }
@@ -296,7 +265,7 @@ file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	if (why[0] == '\0')
 		paths_begin(cfg, strstr(reload->theirs, CFG_LIST_FORCED) != NULL);
 	else
-		vote_send(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
+		cfg_vote_refuse(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
 }
 
 /* True: the asking node waits on, or has ended its request.  A late file counts when it was the
@@ -414,7 +383,7 @@ ask_examine(struct cfg *cfg, const struct buf_reader *in)
 	cs_assert(reload->state == CFG_RELOAD_IDLE && reload->theirs == NULL);
 	reload->theirs = strndup((const char *) in->at, in->left);
 	if (reload->theirs == NULL) {
-		vote_send(cfg, CFG_VOTE_NO, strerror(ENOMEM));
+		cfg_vote_refuse(cfg, CFG_VOTE_NO, strerror(ENOMEM));
 		return;
 	}
 	reload->key_is_new = false;
@@ -422,9 +391,10 @@ ask_examine(struct cfg *cfg, const struct buf_reader *in)
 		reload->purpose = CFG_FOR_KEY_ONLY;
 	cfg_remarks_clear(cfg);
 	reload->leaves = cfg_list_lacks_node(reload->theirs, own_id);
-	if (reload->leaves && (cfg_judge_new_id(used, reload->theirs, own_id, why)
-	    || cfg_list_version(reload->theirs) >= cfg_list_version(used)))
-		vote_send(cfg, CFG_VOTE_NO, why);
+	if (reload->leaves && cfg_judge_new_id(used, reload->theirs, own_id, why))
+		cfg_vote_refuse(cfg, CFG_VOTE_NO, why);
+	else if (reload->leaves && cfg_list_version(reload->theirs) >= cfg_list_version(used))
+		cfg_vote_agree(cfg);
 	else
 		file_read(cfg);
 }
@@ -448,11 +418,11 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		ask_examine(cfg, in);
 	} else if (reload->state != CFG_RELOAD_ASKED || number != reload->number) {
 		/* Another node's request has replaced the own one, whose message was late. */
-		vote_send(cfg, CFG_VOTE_REPLACED, "another request came first");
+		cfg_vote_refuse(cfg, CFG_VOTE_REPLACED, "another request came first");
 	} else if (cfg_key_accept(cfg)) {
 		paths_begin(cfg, reload->is_forced);
 	} else {
-		vote_send(cfg, CFG_VOTE_NO, KEY_UNUSABLE);
+		cfg_vote_refuse(cfg, CFG_VOTE_NO, CFG_KEY_UNUSABLE);
 	}
 }
 
@@ -535,7 +505,7 @@ cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	switch (cfg_round_vote(&cfg->reload.round, from, asker, number, vote == CFG_VOTE_YES)) {
 	case CFG_WAIT:
 		cfg_remarks_take(cfg, from, in);
-		vote_last(cfg);
+		cfg_vote_last(cfg);
 		return;
 	case CFG_IGNORE:
 		return;
