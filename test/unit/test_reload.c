@@ -216,6 +216,31 @@ START_TEST(differences_are_named)
 }
 END_TEST
 
+static bool
+is_explained(const char *ours, const char *used, const char *theirs)
+{
+	char text[CFG_TEXT_MAX] = "a is 1";
+
+	cfg_judge_explain(&(struct cfg_pair) { ours, theirs, .used = used }, 2, text);
+	if (strcmp(text, "a is 1") == 0)
+		return false;
+	ck_assert_str_eq(text, "a is 1. Node 2 still has the file that it has loaded; the reload "
+	    "works once all nodes have the new one");
+	return true;
+}
+
+START_TEST(only_a_file_that_was_not_replaced_yet_is_explained)
+{
+	static const char version_5[] = "totem.config_version 5\n";
+
+	ck_assert(is_explained("a 1\n", "a 1\n", "a 2\n"));
+	ck_assert(is_explained(version_5, version_5, "totem.config_version 6\n"));
+	ck_assert(!is_explained(version_5, version_5, "totem.config_version 4\n"));
+	ck_assert(!is_explained("a 1\n", "a 3\n", "a 2\n"));
+	ck_assert(!is_explained(NULL, "a 1\n", "a 2\n"));
+}
+END_TEST
+
 START_TEST(many_differences_fit)
 {
 	char list[20000] = "", text[CFG_TEXT_MAX];
@@ -438,6 +463,7 @@ main(void)
 	tcase_add_test(tc, one_refusal_ends_the_round);
 	tcase_add_test(tc, all_survivors_apply_or_none);
 	tcase_add_test(tc, differences_are_named);
+	tcase_add_test(tc, only_a_file_that_was_not_replaced_yet_is_explained);
 	tcase_add_test(tc, many_differences_fit);
 	tcase_add_test(tc, a_removed_node_knows_it);
 	tcase_add_test(tc, the_table_says_what_needs_a_restart);

@@ -116,6 +116,21 @@ cfg_judge_age(const struct cfg_pair *pair)
 	return their_version > cfg_list_version(pair->used) ? -1 : 0;
 }
 
+/* Some tools write the file and reload on one host after the other.  Their users must learn that
+ * the refusal needs no repair.  That is not so if the other file is the older one. */
+void
+cfg_judge_explain(const struct cfg_pair *pair, uint32_t own_id, char why[CFG_TEXT_MAX])
+{
+	const struct cfg_pair own = { .ours = pair->ours, .theirs = pair->used };
+	char edits[CFG_TEXT_MAX];
+	const bool is_unedited = pair->ours != NULL && !cfg_judge_differs(&own, edits);
+	struct text text = text_resume(why, CFG_TEXT_MAX);
+
+	if (is_unedited && cfg_judge_age(pair) <= 0)
+		text_add(&text, ". Node %" PRIu32 " still has the file that it has loaded; the "
+		    "reload works once all nodes have the new one", own_id);
+}
+
 bool
 cfg_judge_new_id(const char *used, const char *next, uint32_t own_id, char why[CFG_TEXT_MAX])
 {

@@ -57,6 +57,8 @@ bool cfg_judge_differs(const struct cfg_pair *pair, char why[CFG_TEXT_MAX]);
 /* The lists differ.  `ours` is NULL if the file cannot be used, perhaps because it is half written.
  * Returns a negative number if our file may be late, and a positive one for theirs. */
 int cfg_judge_age(const struct cfg_pair *pair);
+/* Adds to the difference `why` that our file is still the loaded one, if that is the cause. */
+void cfg_judge_explain(const struct cfg_pair *pair, uint32_t own_id, char why[CFG_TEXT_MAX]);
 /* Does the next list lack this node, but have its name, or its address and port, under another id?
  * The others would go on without it, and its daemon would end. */
 bool cfg_judge_new_id(const char *used, const char *next, uint32_t own_id, char why[CFG_TEXT_MAX]);

@@ -262,10 +262,12 @@ file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	if (why[0] != '\0' && (age < 0 || (age == 0 && reload->late.until_ns != 0))
 	    && file_await(cfg))
 		return;
-	if (why[0] == '\0')
+	if (why[0] == '\0') {
 		paths_begin(cfg, strstr(reload->theirs, CFG_LIST_FORCED) != NULL);
-	else
-		cfg_vote_refuse(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
+		return;
+	}
+	cfg_judge_explain(&pair, cfg->ops->node_id(cfg->host), why);
+	cfg_vote_refuse(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
 }
 
 /* True: the asking node waits on, or has ended its request.  A late file counts when it was the
