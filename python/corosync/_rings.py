@@ -18,6 +18,7 @@ from collections import deque
 from collections.abc import Callable
 from typing import Generic, NamedTuple, TypeVar
 
+from ._descriptors import pipe_open
 from ._worker import thread_start
 from .errors import NoDaemonError
 from .quorum import QuorumState
@@ -93,8 +94,8 @@ class Reader(Generic[Event]):
         self._changed = threading.Condition(self._lock)
         self._stopped = False
         self._thread: threading.Thread | None = None
-        self.descriptor, self._bell = os.pipe()
-        self._stop = os.pipe()
+        self.descriptor, self._bell = pipe_open()
+        self._stop = pipe_open()
 
     def start(self, group: int, next_event: Callable[[], Event | RingMark | None], quorum: int,
               next_state: Callable[[], QuorumState | None]) -> None:

@@ -20,6 +20,7 @@ from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
 from . import _native
+from ._descriptors import epoll_open, pipe_open
 from ._owner import Owner
 from ._typing import Self
 from ._worker import Job, Result, Worker, lock_timeout, with_callbacks, without_signals
@@ -232,9 +233,9 @@ class Source(Connection, Generic[Event]):
         self._is_taking = False
         self._pipe: tuple[int, ...] = ()
         self._has_kept = False
-        self._ready = select.epoll()
+        self._ready = epoll_open()
         super().__init__(library, what, connect, timeout)
-        self._pipe = os.pipe()
+        self._pipe = pipe_open()
         self._descriptor = self._descriptor_get()
         self._ready.register(self._descriptor, select.EPOLLIN)
 

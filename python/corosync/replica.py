@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from typing import Any, Generic
 
+from ._descriptors import pipe_open
 from ._future import CommandFuture
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
 from ._machine import ReplicaStatus, to_bytes
@@ -67,7 +68,7 @@ class Replica(Generic[Result]):
         self._left = Latch()
         self._signals = ProgramSignals()
         try:
-            self._stop = os.pipe()
+            self._stop = pipe_open()
             thread_start(self._run)
         except BaseException:
             self._machine.leave(0)
