@@ -21,7 +21,7 @@ corosync_cfg_initialize(corosync_cfg_handle_t *cfg_handle,
 
 	if (cfg_handle == NULL)
 		return CS_ERR_INVALID_PARAM;
-	cfg = calloc(1, sizeof *cfg);
+	cfg = client_calloc(1, sizeof *cfg);
 	if (cfg == NULL)
 		return CS_ERR_NO_MEMORY;
 	if (cfg_callbacks != NULL)
@@ -55,8 +55,8 @@ cfg_event(void *object, corosync_cfg_handle_t handle, const struct client_record
 	    || cfg->callbacks.corosync_cfg_shutdown_callback == NULL)
 		return CS_OK;
 	memcpy(&question, record->data, sizeof question);
-	cfg->callbacks.corosync_cfg_shutdown_callback(handle,
-	    (corosync_cfg_shutdown_flags_t) question.flags);
+	CLIENT_OUTSIDE(cfg->callbacks.corosync_cfg_shutdown_callback(handle,
+	    (corosync_cfg_shutdown_flags_t) question.flags));
 	return CS_OK;
 }
 

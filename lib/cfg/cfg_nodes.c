@@ -70,8 +70,8 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
-	nodes = calloc(1, sizeof *nodes);
-	page = malloc(sizeof *page);
+	nodes = client_calloc(1, sizeof *nodes);
+	page = client_malloc(sizeof *page);
 	if (nodes == NULL || page == NULL)
 		error = CS_ERR_NO_MEMORY;
 	while (error == CS_OK) {
@@ -84,11 +84,11 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 		if (!page->head.more || nodes->count == NODES_MAX)
 			break;
 	}
-	free(page);
+	client_free(page);
 	if (error == CS_OK)
 		*ret_nodes = nodes;
 	else
-		free(nodes);
+		client_free(nodes);
 	return error;
 }
 
@@ -174,11 +174,11 @@ cfg_links_get(corosync_cfg_handle_t handle, struct cfg_nodes *nodes,
 		return CS_ERR_BAD_HANDLE;
 	if (only != NULL)
 		range = (struct cfg_wire_range) { (uint32_t) (only - nodes->node), 1 };
-	page = malloc(sizeof *page);
+	page = client_malloc(sizeof *page);
 	error = page == NULL ? CS_ERR_NO_MEMORY : CS_OK;
 	while (error == CS_OK && range.count > 0)
 		error = links_page_get(session->client, &range, page, nodes);
-	free(page);
+	client_free(page);
 	if (error == CS_ERR_NOT_SUPPORTED) {
 		links_derive(nodes, range);
 		return CS_OK;
@@ -229,8 +229,8 @@ static void
 strings_free(char **strings)
 {
 	for (size_t i = 0; strings != NULL && i < CFG_MAX_LINKS; i++)
-		free(strings[i]);
-	free(strings);
+		client_free(strings[i]);
+	client_free(strings);
 }
 
 cs_error_t
@@ -247,8 +247,8 @@ corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface
 	error = cfg_nodes_get(cfg_handle, &nodes);
 	if (error != CS_OK)
 		return error;
-	names = calloc(CFG_MAX_LINKS, sizeof *names);
-	states = calloc(CFG_MAX_LINKS, sizeof *states);
+	names = client_calloc(CFG_MAX_LINKS, sizeof *names);
+	states = client_calloc(CFG_MAX_LINKS, sizeof *states);
 	error = names == NULL || states == NULL ? CS_ERR_NO_MEMORY
 	    : cfg_links_get(cfg_handle, nodes, NULL);
 	for (uint32_t number = 0; error == CS_OK && number < CFG_MAX_LINKS; number++) {
@@ -256,13 +256,13 @@ corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface
 		if (!ring_describe(nodes, number, name, state)
 		    && (nodes->link_count > 0 || number > 0))
 			continue;
-		names[count] = strdup(name);
-		states[count] = strdup(state);
+		names[count] = client_strdup(name);
+		states[count] = client_strdup(state);
 		if (names[count] == NULL || states[count] == NULL)
 			error = CS_ERR_NO_MEMORY;
 		count++;
 	}
-	free(nodes);
+	client_free(nodes);
 	if (error != CS_OK) {
 		strings_free(names);
 		strings_free(states);
@@ -293,7 +293,7 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 	node = node_find(nodes, nodeid);
 	error = node == NULL ? CS_ERR_FAILED_OPERATION : cfg_links_get(cfg_handle, nodes, node);
 	if (error != CS_OK) {
-		free(nodes);
+		client_free(nodes);
 		return error;
 	}
 	memset(result, 0, sizeof *result);
@@ -310,7 +310,7 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 		(void) snprintf(to->src_ipaddr, sizeof to->src_ipaddr, "%s", link->local_address);
 		(void) snprintf(to->dst_ipaddr, sizeof to->dst_ipaddr, "%s", link->address);
 	}
-	free(nodes);
+	client_free(nodes);
 	return CS_OK;
 }
 
@@ -363,7 +363,7 @@ corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg_handle, unsigned int nodei
 			addrs[count] = address;
 		count++;
 	}
-	free(nodes);
+	client_free(nodes);
 	*num_addrs = (int) (count < max_addrs ? count : max_addrs);
 	return error == CS_OK && count == 0 ? CS_ERR_NOT_EXIST : error;
 }
@@ -403,7 +403,7 @@ corosync_cfg_links_get(corosync_cfg_handle_t cfg_handle, size_t max_links, size_
 	}
 	if (error == CS_OK)
 		*num_links = all->link_count;
-	free(all);
+	client_free(all);
 	return error;
 }
 
@@ -440,7 +440,7 @@ corosync_cfg_nodes_get(corosync_cfg_handle_t cfg_handle, char transport[CFG_TRAN
 		    sizeof nodes[i].local_address);
 	}
 	*num_nodes = all->count;
-	free(all);
+	client_free(all);
 	return CS_OK;
 }
 

@@ -46,6 +46,7 @@ static unsigned int fork_count;
 void
 client_lock(void)
 {
+	signals_defer();
 	(void) pthread_mutex_lock(&lock);
 }
 
@@ -53,6 +54,7 @@ void
 client_unlock(void)
 {
 	(void) pthread_mutex_unlock(&lock);
+	signals_resume();
 }
 
 unsigned int
@@ -106,7 +108,6 @@ forked_child(void)
 		return;
 	}
 	__atomic_add_fetch(&fork_count, 1, __ATOMIC_RELAXED);
-	client_handle_users = 0;
 	while ((client = LIST_FIRST(&client_all)) != NULL) {
 		LIST_REMOVE(client, link);
 		descriptors_close(client);
@@ -255,6 +256,7 @@ locks_init(struct client *client)
 	(void) pthread_mutex_init(&client->call_lock, NULL);
 	(void) pthread_mutex_init(&client->dispatch_lock, &recursive);
 	(void) pthread_mutex_init(&client->ring_lock, NULL);
+	(void) pthread_mutex_init(&client->resume_lock, NULL);
 	(void) pthread_mutexattr_destroy(&recursive);
 }
 
@@ -265,6 +267,7 @@ locks_destroy(struct client *client)
 	(void) pthread_mutex_destroy(&client->call_lock);
 	(void) pthread_mutex_destroy(&client->dispatch_lock);
 	(void) pthread_mutex_destroy(&client->ring_lock);
+	(void) pthread_mutex_destroy(&client->resume_lock);
 }
 
 /* Initialises the client's locks and events, and adds it to the list that the handlers of fork()
@@ -298,7 +301,7 @@ client_open_begin(const char *service, bool data_rings, struct client **ret_clie
 	struct client *client;
 	int r;
 
-	client = calloc(1, sizeof *client);
+	client = client_calloc(1, sizeof *client);
 	if (client == NULL)
 		return CS_ERR_NO_MEMORY;
 	/* This comes before the socket exists, so that the child of another thread's fork() can
@@ -370,7 +373,7 @@ client_close(struct client *client)
 		client_events_end(client);
 		(void) munmap(client->page, client->head_bytes);
 	}
-	free(client);
+	client_free(client);
 	return NULL;
 }
 

@@ -6,7 +6,8 @@
  *
  * Threads: one thread may call client_call() and client_send() while another one dispatches.  Calls
  * of several threads are serialised, and so are their dispatches.  After fork() every call in the
- * child returns CS_ERR_BAD_HANDLE, except in the instances of libsam (inherit.h).
+ * child returns CS_ERR_BAD_HANDLE, except in the instances of libsam (inherit.h).  signals.h has
+ * the rules for signal handlers.
  */
 #ifndef LIB_CLIENT_H
 #define LIB_CLIENT_H
@@ -18,6 +19,7 @@
 
 #include <corosync/corotypes.h>
 #include <corosync/ipc/ring.h>
+#include "lib/client/signals.h"
 
 struct client;
 
@@ -101,12 +103,14 @@ void client_done(struct client *client);
  *
  * An object lives until it was closed and its last user has called client_handle_put().  That last
  * call runs destroy(object).  So a callback may finalize its own handle. */
+#define CLIENT_CHUNKS_MAX	256u
+
 struct client_slot;
 struct client_handles {
 	void (*destroy)(void *object);
 	cs_error_t (*restore)(void *object);	/* of a session, for client_resume() */
-	struct client_slot *slots;
-	uint32_t slot_count;
+	struct client_slot *chunks[CLIENT_CHUNKS_MAX];	/* atomic; arrays of slots, or NULL */
+	struct client_handles *next;	/* among the tables of this library */
 	unsigned int closings;		/* atomic; counts the handles that were closed */
 };
 

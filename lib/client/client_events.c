@@ -14,6 +14,7 @@
 #include "lib/client/client_private.h"
 
 #define BELL_WAIT_MS	100	/* for a byte that is already on its way */
+#define FORK_WAIT_NS	2000000000	/* for a ring_lock, far longer than any call holds it */
 #define LOCK_LOOK_NS	20000000
 #define AHEAD_BYTES_MAX	(1024u * 1024u * 1024u)	/* then events stay in the ring */
 #define AHEAD_BYTES_MUCH (128u * 1024u * 1024u)	/* then the application should dispatch */
@@ -33,7 +34,7 @@ copy_drop(struct copy *copy)
 {
 	struct copy *next = copy->next;
 
-	free(copy);
+	client_free(copy);
 	return next;
 }
 
@@ -53,7 +54,7 @@ past_drop(struct client *client)
 	while ((past = client->past) != NULL && past->level >= client->lent) {
 		client->past = past->next;
 		(void) munmap(past->data, client->to_client.size);
-		free(past);
+		client_free(past);
 	}
 	if (client->lent < client->past_level)
 		client->past_level = client->lent;
@@ -157,7 +158,7 @@ client_quieten(struct client *client)
 static struct copy *
 copy_take(struct client *client, const struct ipc_ring_record *record)
 {
-	struct copy *copy = malloc(sizeof *copy + record->len);
+	struct copy *copy = client_malloc(sizeof *copy + record->len);
 
 	if (copy == NULL)
 		return NULL;
@@ -296,7 +297,7 @@ static bool
 ring_move(struct client *client)
 {
 	struct ipc_ring *ring = &client->to_client;
-	struct past *past = client_memory_is_ours(client) ? malloc(sizeof *past) : NULL;
+	struct past *past = client_memory_is_ours(client) ? client_malloc(sizeof *past) : NULL;
 	void *fresh = MAP_FAILED, *own = MAP_FAILED;
 
 	if (past == NULL)
@@ -311,7 +312,7 @@ ring_move(struct client *client)
 			(void) munmap(fresh, ring->size);
 		if (own != MAP_FAILED)
 			(void) munmap(own, ring->size);
-		free(past);
+		client_free(past);
 		return false;
 	}
 	lent_keep(client, ring->data);
@@ -367,7 +368,7 @@ client_wait(struct client *client, int timeout_ms, int64_t deadline_ms)
 			left = deadline_ms - now_ms();
 			left = left < 0 ? 0 : left;
 		}
-		r = poll(&poller, 1, (int) left);
+		CLIENT_OUTSIDE(r = poll(&poller, 1, (int) left));
 		if (r == 0)
 			return false;
 		if (r > 0 && (poller.revents & ~POLLIN) != 0)
@@ -483,11 +484,15 @@ ring_read_on(struct client *client)
 }
 
 /* Move lent records out of the shared memory before a fork().  Otherwise the daemon would overwrite
- * them in the child, and what the child writes would appear here. */
+ * them in the child, and what the child writes would appear here.  A signal may have interrupted
+ * the holder of ring_lock, and its handler may be waiting for this fork(). */
 void
 client_events_fork(struct client *client)
 {
-	(void) pthread_mutex_lock(&client->ring_lock);
+	const struct timespec until = clock_timespec(clock_now_ns() + FORK_WAIT_NS);
+
+	if (pthread_mutex_clocklock(&client->ring_lock, CLOCK_MONOTONIC, &until) != 0)
+		return;
 	if (client->lent_here > 0)
 		(void) ring_move(client);	/* if this fails, they stay shared */
 	(void) pthread_mutex_unlock(&client->ring_lock);

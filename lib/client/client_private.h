@@ -10,11 +10,12 @@
  *			waiting for one
  *	ring_lock	the ring of events, copies of its records, and the client's part of the
  *			doorbell
+ *	resume_lock	the first use in an instance of libsam
  *
- * Order: call_lock before send_lock; dispatch_lock, or the lock of all connections (private.h),
- * before ring_lock.  send_lock and ring_lock are held for a moment only, ring_lock up to 0.1 s when
- * a doorbell's byte is late.  Only dispatch_lock may be held where a thread can be canceled, so it
- * is robust.
+ * Order: resume_lock comes first; call_lock before send_lock; dispatch_lock, or the lock of all
+ * connections (private.h), before ring_lock.  send_lock and ring_lock are held for a moment only,
+ * ring_lock up to 0.1 s when a doorbell's byte is late.  Only dispatch_lock may be held where a
+ * thread can be canceled, so it is robust.
  */
 #ifndef LIB_CLIENT_PRIVATE_H
 #define LIB_CLIENT_PRIVATE_H
@@ -55,7 +56,7 @@ struct client {
 	struct ipc_page *page;
 	const uint8_t *reply;
 	size_t head_bytes;		/* of the memory before the ring of events */
-	pthread_mutex_t send_lock, call_lock, dispatch_lock, ring_lock;
+	pthread_mutex_t send_lock, call_lock, dispatch_lock, ring_lock, resume_lock;
 	struct ipc_ring to_daemon, to_client;
 	uint64_t looked_ns;		/* when the daemon was last seen alive; coarse clock */
 	bool dispatched;		/* atomic; a callback ended since a record was refused */

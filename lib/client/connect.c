@@ -16,6 +16,7 @@
 #include <corosync/ipc/memory.h>
 #include <corosync/ipc/socket_file.h>
 #include <corosync/util/clock.h>
+#include "lib/client/descriptors.h"
 #include "lib/client/private.h"
 
 #define UID_UNKNOWN	65534u	/* the usual value of kernel.overflowuid */
@@ -30,7 +31,9 @@ connect_memory(size_t size, int *ret_fd)
 	/* The lock prevents a fork() before `*ret_fd` is set; the child closes what is there. */
 	client_lock();
 	r = ipc_memory_new(size);
-	*ret_fd = r < 0 ? -1 : r;
+	*ret_fd = r < 0 ? -1 : descriptor_lift(r);
+	if (r >= 0 && *ret_fd < 0)
+		r = -errno;
 	client_unlock();
 	return r < 0 ? r : 0;
 }
@@ -83,7 +86,7 @@ connect_lock_wait(uint32_t *lock)
 static int
 loss_reason(int fd)
 {
-	int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	int copy = fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 
 	if (copy < 0)
 		return -EMFILE;
@@ -106,8 +109,12 @@ connect_end(int fd, int *ret_memory_fd)
 
 	*ret_memory_fd = -1;
 	if (cmsg != NULL && cmsg->cmsg_type == SCM_RIGHTS
-	    && cmsg->cmsg_len >= CMSG_LEN(sizeof(int)))
+	    && cmsg->cmsg_len >= CMSG_LEN(sizeof(int))) {
 		memcpy(ret_memory_fd, control.bytes + CMSG_LEN(0), sizeof(int));
+		*ret_memory_fd = descriptor_lift(*ret_memory_fd);
+		if (*ret_memory_fd < 0)
+			return -errno;
+	}
 	if (n < 0 && errno != ECONNRESET)
 		return -errno;
 	if (n != sizeof welcome || welcome.magic != IPC_MAGIC || welcome.error > 0)
@@ -122,8 +129,9 @@ connect_end(int fd, int *ret_memory_fd)
 static bool
 users_all_mapped(void)
 {
+	SIGNALS_DEFER;		/* the stream allocates memory */
 	unsigned int here, outside, count;
-	FILE *file = fopen("/proc/self/uid_map", "re");
+	FILE *file = descriptor_fopen("/proc/self/uid_map");
 	bool all = true;
 
 	if (file == NULL)
@@ -210,7 +218,7 @@ connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd,
 	int fd, r;
 
 	client_lock();		/* against a fork() before `*ret_fd` is set */
-	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	fd = descriptor_lift(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
 	r = fd < 0 ? -errno : 0;
 	*ret_fd = fd;
 	client_unlock();

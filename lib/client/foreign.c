@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include <corosync/ipc/link.h>
+#include "lib/client/descriptors.h"
 #include "lib/client/private.h"
 
 #define ACCEPTS		(1u << 16)	/* __SO_ACCEPTCON: a socket that listens */
@@ -37,7 +38,8 @@ line_is_listener(const char *line, const char *service)
 static bool
 foreign_alone(const char *service)
 {
-	FILE *file = fopen("/proc/net/unix", "re");
+	SIGNALS_DEFER;		/* the stream allocates memory */
+	FILE *file = descriptor_fopen("/proc/net/unix");
 	bool foreign = false, ours = false;
 	char line[LINE_BYTES], address[IPC_NAME_BYTES_MAX];
 

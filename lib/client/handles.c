@@ -2,8 +2,9 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Handle tables.  A handle contains the number of a slot and a generation, so a closed handle is
- * recognised.  One lock protects all tables and the list of connections.  It is held for a few
- * instructions only, and during fork(), so that the child finds consistent tables.
+ * recognised.  Using and closing a handle take no lock, so a signal handler can do both at any
+ * time: slots never move, and one atomic word has the state of each.  Only making a handle takes
+ * the lock of all connections.
  */
 #include "config.h"
 #include <stdlib.h>
@@ -11,169 +12,177 @@
 #include <corosync/util/clock.h>
 #include "lib/client/private.h"
 
-#define SLOTS_FIRST	8u
-#define SLOTS_MAX	65536u
+#define CHUNK_SLOTS	256u
+#define SLOTS_MAX	(CLIENT_CHUNKS_MAX * CHUNK_SLOTS)
 
-struct client_slot {
-	void *object;		/* NULL: free */
-	uint32_t generation;
-	uint32_t users;
+/* The upper half of a slot's state is its generation, as in the handle. */
+#define STATE_TAKEN	(UINT64_C(1) << 31)	/* the slot has an object */
+#define STATE_CLOSED	(UINT64_C(1) << 30)
+#define STATE_USERS	(STATE_CLOSED - 1u)
+
+struct client_slot {		/* all members are atomic */
+	_Alignas(8) uint64_t state;
+	void *object;
 	unsigned int fork_count;	/* of the process that made it */
-	bool closed;
 };
 
-unsigned int client_handle_users;
+static struct client_handles *tables;	/* that have slots; the lock protects this list */
+
+/* NULL: the table has not grown so far. */
+static struct client_slot *
+slot_at(const struct client_handles *handles, uint32_t index)
+{
+	struct client_slot *chunk = index >= SLOTS_MAX ? NULL
+	    : __atomic_load_n(&handles->chunks[index / CHUNK_SLOTS], __ATOMIC_ACQUIRE);
+
+	return chunk == NULL ? NULL : &chunk[index % CHUNK_SLOTS];
+}
 
 static uint64_t
-handle_make(const struct client_handles *handles, uint32_t index)
+slot_state(const struct client_slot *slot)
 {
-	return (uint64_t) handles->slots[index].generation << 32 | (index + 1u);
+	return __atomic_load_n(&slot->state, __ATOMIC_ACQUIRE);
 }
 
-/* The slot of the handle, or NULL when it is closed or belongs to a parent process.  The lock is
- * held. */
+/* The slots of a parent process stay taken in its child, but cannot be used there. */
+static bool
+slot_is_ours(const struct client_slot *slot, uint64_t state)
+{
+	return (state & STATE_TAKEN) != 0
+	    && __atomic_load_n(&slot->fork_count, __ATOMIC_RELAXED) == client_fork_count();
+}
+
+static bool
+slot_has(const struct client_slot *slot, uint64_t state, uint64_t handle)
+{
+	return state >> 32 == handle >> 32 && slot_is_ours(slot, state);
+}
+
+/* False: the state was not `*state`, which now has the present one. */
+static bool
+slot_change(struct client_slot *slot, uint64_t *state, uint64_t next)
+{
+	return __atomic_compare_exchange_n(&slot->state, state, next, false, __ATOMIC_ACQ_REL,
+	    __ATOMIC_ACQUIRE);
+}
+
+/* The same for a change that may leave a closed handle without users, which destroys its object. */
+static bool
+slot_release(const struct client_handles *handles, struct client_slot *slot, uint64_t *state,
+    uint64_t next)
+{
+	void *object = __atomic_load_n(&slot->object, __ATOMIC_RELAXED);
+	const bool is_last = (next & (STATE_CLOSED | STATE_USERS)) == STATE_CLOSED;
+
+	if (!slot_change(slot, state, is_last ? next & ~STATE_TAKEN : next))
+		return false;
+	if (is_last)
+		handles->destroy(object);
+	return true;
+}
+
+/* Returns the first slot of the new chunk, or NULL without memory.  The lock is held. */
 static struct client_slot *
-slot_find(const struct client_handles *handles, uint64_t handle)
+chunk_add(struct client_handles *handles, uint32_t first)
 {
-	uint32_t index = (uint32_t) handle - 1u;
-	struct client_slot *slot;
-
-	if (index >= handles->slot_count)
-		return NULL;
-	slot = &handles->slots[index];
-	if (slot->object == NULL || slot->generation != (uint32_t) (handle >> 32)
-	    || slot->fork_count != client_fork_count())
-		return NULL;
-	return slot;
-}
-
-static int
-slots_grow(struct client_handles *handles)
-{
-	uint32_t count = handles->slot_count == 0 ? SLOTS_FIRST : 2u * handles->slot_count;
-	struct client_slot *slots;
+	struct client_slot *chunk = calloc(CHUNK_SLOTS, sizeof *chunk);
 	const uint32_t seed = (uint32_t) (clock_now_ns() ^ (uintptr_t) handles);
 
-	if (count > SLOTS_MAX)
-		return -EMFILE;
-	slots = realloc(handles->slots, count * sizeof *slots);
-	if (slots == NULL)
-		return -ENOMEM;
-	for (uint32_t i = handles->slot_count; i < count; i++)
-		slots[i] = (struct client_slot) {
-			/* So that handles of other processes and libraries are not valid here. */
-			.generation = seed * 2654435761u + i,
-		};
-	handles->slots = slots;
-	handles->slot_count = count;
-	return 0;
+	if (chunk == NULL)
+		return NULL;
+	/* With these generations, handles of other processes and libraries are not valid here. */
+	for (uint32_t i = 0; i < CHUNK_SLOTS; i++)
+		chunk[i].state = (uint64_t) (seed * 2654435761u + i) << 32;
+	if (first == 0) {
+		handles->next = tables;
+		tables = handles;
+	}
+	__atomic_store_n(&handles->chunks[first / CHUNK_SLOTS], chunk, __ATOMIC_RELEASE);
+	return chunk;
 }
 
 cs_error_t
 client_handle_new(struct client_handles *handles, void *object, uint64_t *ret_handle)
 {
+	struct client_slot *slot;
 	uint32_t index = 0;
-	int r = 0;
 
 	client_lock();
-	while (index < handles->slot_count && handles->slots[index].object != NULL)
+	while ((slot = slot_at(handles, index)) != NULL && (slot_state(slot) & STATE_TAKEN) != 0)
 		index++;
-	if (index == handles->slot_count)
-		r = slots_grow(handles);
-	if (r == 0) {
-		struct client_slot *slot = &handles->slots[index];
+	if (slot == NULL && index < SLOTS_MAX)
+		slot = chunk_add(handles, index);
+	if (slot != NULL) {
+		const uint64_t generation = ((slot_state(slot) >> 32) + 1u) << 32;
 
-		slot->object = object;
-		slot->generation++;
-		slot->users = 0;
-		slot->fork_count = client_fork_count();
-		slot->closed = false;
-		*ret_handle = handle_make(handles, index);
+		__atomic_store_n(&slot->object, object, __ATOMIC_RELAXED);
+		__atomic_store_n(&slot->fork_count, client_fork_count(), __ATOMIC_RELAXED);
+		__atomic_store_n(&slot->state, generation | STATE_TAKEN, __ATOMIC_RELEASE);
+		*ret_handle = generation | (index + 1u);
 	}
 	client_unlock();
-	if (r == -EMFILE)
+	if (index == SLOTS_MAX)
 		return CS_ERR_NO_RESOURCES;
-	return r == 0 ? CS_OK : CS_ERR_NO_MEMORY;
+	return slot != NULL ? CS_OK : CS_ERR_NO_MEMORY;
 }
 
 cs_error_t
 client_handle_get(struct client_handles *handles, uint64_t handle, void **ret_object)
 {
-	struct client_slot *slot;
-	cs_error_t error = CS_ERR_BAD_HANDLE;
+	struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
+	uint64_t state = slot != NULL ? slot_state(slot) : 0;
 
-	client_lock();
-	slot = slot_find(handles, handle);
-	if (slot != NULL && !slot->closed) {
-		slot->users++;
-		client_handle_users++;
-		*ret_object = slot->object;
-		error = CS_OK;
-	}
-	client_unlock();
-	return error;
-}
-
-/* Free the slot when it has no user any more.  Returns the object to destroy, or NULL. */
-static void *
-slot_let_go(struct client_slot *slot)
-{
-	void *object = slot->object;
-
-	if (!slot->closed || slot->users > 0)
-		return NULL;
-	slot->object = NULL;
-	return object;
+	while (slot != NULL && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
+		if (slot_change(slot, &state, state + 1u)) {
+			*ret_object = __atomic_load_n(&slot->object, __ATOMIC_RELAXED);
+			return CS_OK;
+		}
+	return CS_ERR_BAD_HANDLE;
 }
 
 void
 client_handle_put(struct client_handles *handles, uint64_t handle)
 {
-	struct client_slot *slot;
-	void *object = NULL;
+	struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
+	uint64_t state = slot != NULL ? slot_state(slot) : 0;
 
-	client_lock();
-	slot = slot_find(handles, handle);
-	if (slot != NULL && slot->users > 0) {
-		slot->users--;
-		client_handle_users--;
-		object = slot_let_go(slot);
-	}
-	client_unlock();
-	if (object != NULL)
-		handles->destroy(object);
+	while (slot != NULL && slot_has(slot, state, handle) && (state & STATE_USERS) != 0)
+		if (slot_release(handles, slot, &state, state - 1u))
+			return;
 }
 
 cs_error_t
 client_handle_close(struct client_handles *handles, uint64_t handle)
 {
-	struct client_slot *slot;
-	void *object = NULL;
-	cs_error_t error = CS_ERR_BAD_HANDLE;
+	struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
+	uint64_t state = slot != NULL ? slot_state(slot) : 0;
 
-	client_lock();
-	slot = slot_find(handles, handle);
-	if (slot != NULL && !slot->closed) {
-		slot->closed = true;
-		__atomic_add_fetch(&handles->closings, 1, __ATOMIC_RELEASE);
-		object = slot_let_go(slot);
-		error = CS_OK;
-	}
-	client_unlock();
-	if (object != NULL)
-		handles->destroy(object);
-	return error;
+	while (slot != NULL && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
+		if (slot_release(handles, slot, &state, state | STATE_CLOSED)) {
+			__atomic_add_fetch(&handles->closings, 1, __ATOMIC_RELEASE);
+			return CS_OK;
+		}
+	return CS_ERR_BAD_HANDLE;
 }
 
 bool
 client_handle_closed(struct client_handles *handles, uint64_t handle)
 {
-	struct client_slot *slot;
-	bool closed;
+	const struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
+	const uint64_t state = slot != NULL ? slot_state(slot) : 0;
 
-	client_lock();
-	slot = slot_find(handles, handle);
-	closed = slot == NULL || slot->closed;
-	client_unlock();
-	return closed;
+	return slot == NULL || !slot_has(slot, state, handle) || (state & STATE_CLOSED) != 0;
+}
+
+bool
+client_handles_are_idle(void)
+{
+	const struct client_slot *slot;
+
+	for (const struct client_handles *table = tables; table != NULL; table = table->next)
+		for (uint32_t i = 0; (slot = slot_at(table, i)) != NULL; i++)
+			if (slot_is_ours(slot, slot_state(slot))
+			    && (slot_state(slot) & STATE_USERS) != 0)
+				return false;
+	return true;
 }

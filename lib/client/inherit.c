@@ -81,7 +81,7 @@ library_is_idle(void)
 	LIST_FOREACH(client, &client_all, link)
 		if (!client->open || client->service[0] == '\0')
 			return false;
-	return client_handle_users == 0;
+	return client_handles_are_idle();
 }
 
 bool
@@ -121,14 +121,12 @@ connection_end(struct client *client)
 void
 client_resume(struct client *client, cs_error_t (*restore)(void *object), void *object)
 {
-	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-
 	if (!__atomic_load_n(&client->inherited, __ATOMIC_ACQUIRE))
 		return;
-	(void) pthread_mutex_lock(&lock);
+	(void) pthread_mutex_lock(&client->resume_lock);
 	if (client->inherited
 	    && (connection_end(client) != CS_OK || (restore != NULL && restore(object) != CS_OK)))
 		client_interrupt(client);
 	__atomic_store_n(&client->inherited, false, __ATOMIC_RELEASE);
-	(void) pthread_mutex_unlock(&lock);
+	(void) pthread_mutex_unlock(&client->resume_lock);
 }

@@ -10,12 +10,13 @@
 
 struct ipc_hello;
 
+/* Signals are deferred while this lock is held. */
 void client_lock(void);
 void client_unlock(void);
 /* How many times this process or its ancestors have forked since the library was loaded. */
 unsigned int client_fork_count(void);
-/* How many uses of handles have begun and not ended.  The lock protects it. */
-extern unsigned int client_handle_users;
+/* Has each use of a handle ended?  The lock is held. */
+bool client_handles_are_idle(void);
 
 /* Connect a socket and send the hello, with `memory_fd` unless that is -1.  It does not wait for
  * the daemon.  `*ret_fd` is set while the socket is still being connected, so that the child of a

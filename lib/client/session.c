@@ -14,7 +14,7 @@ session_destroy(void *object)
 	struct session *session = object;
 
 	session->client = client_close(session->client);
-	free(session);
+	client_free(session);
 }
 
 cs_error_t
@@ -45,8 +45,13 @@ session_use(struct client_handles *handles, uint64_t handle)
 
 	pthread_testcancel();		/* A call may have no other cancellation point. */
 	session = session_get(handles, handle);
-	if (session != NULL)
-		client_resume(session->client, handles->restore, session);
+	if (session == NULL)
+		return NULL;
+	if (!client_enter(session)) {
+		client_handle_put(handles, handle);
+		return NULL;
+	}
+	client_resume(session->client, handles->restore, session);
 	return session;
 }
 
@@ -153,7 +158,7 @@ session_track(struct client_handles *handles, uint64_t handle, uint32_t function
     size_t ask_len)
 {
 	const cs_error_t error = session_order(handles, handle, function, ask, ask_len);
-	struct session *session = error == CS_OK ? session_use(handles, handle) : NULL;
+	struct session *session = error == CS_OK ? session_get(handles, handle) : NULL;
 
 	if (session == NULL)
 		return error;

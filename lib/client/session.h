@@ -25,7 +25,8 @@ void session_destroy(void *session);
 /* Connect as client_open() does, and give the session a handle.  It is destroyed after an error. */
 cs_error_t session_begin(struct client_handles *handles, struct session *session,
     const char *service, bool data_rings, uint64_t *ret_handle);
-/* The library's object, in use until client_handle_put().  NULL: the handle is bad. */
+/* The library's object, in use until session_release().  NULL: the handle is bad, or this thread
+ * uses it already.  So a function that uses a handle must not call another one that does. */
 void *session_use(struct client_handles *handles, uint64_t handle);
 
 struct session_hold {
@@ -37,8 +38,10 @@ struct session_hold {
 static inline void
 session_release(const struct session_hold *hold)
 {
-	if (hold->object != NULL)
-		client_handle_put(hold->handles, hold->handle);
+	if (hold->object == NULL)
+		return;
+	client_leave(hold->object);
+	client_handle_put(hold->handles, hold->handle);
 }
 
 /* Declares a pointer with the result of session_use().  The use ends with the enclosing block. */

@@ -89,7 +89,7 @@ cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
 		return CS_ERR_INVALID_PARAM;
 	if (map != CMAP_MAP_ICMAP && map != CMAP_MAP_STATS)
 		return CS_ERR_NOT_EXIST;
-	cmap = calloc(1, sizeof *cmap);
+	cmap = client_calloc(1, sizeof *cmap);
 	if (cmap == NULL)
 		return CS_ERR_NO_MEMORY;
 	LIST_INIT(&cmap->parts);
@@ -147,8 +147,8 @@ on_event(void *object, cmap_handle_t handle, const struct client_record *record)
 	    .len = event.head.new_len, .data = event.new_data };
 	old_value = (struct cmap_notify_value) { .type = event.head.old_type,
 	    .len = event.head.old_len, .data = event.old_data };
-	track->notify_fn(handle, event.head.cookie, (int32_t) event.head.event, event.key,
-	    new_value, old_value, track->user_data);
+	CLIENT_OUTSIDE(track->notify_fn(handle, event.head.cookie, (int32_t) event.head.event,
+	    event.key, new_value, old_value, track->user_data));
 	cmap_track_put(event.head.cookie);
 	return CS_OK;
 }

@@ -113,7 +113,7 @@ cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_valu
 {
 	/* Most values are shorter, and one may grow between two calls. */
 	for (size_t room = 256;; room = *ret_len) {
-		char *value = malloc(room + 1);
+		char *value = client_malloc(room + 1);
 		cs_error_t error;
 
 		if (value == NULL)
@@ -124,7 +124,7 @@ cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_valu
 			*ret_value = value;
 			return CS_OK;
 		}
-		free(value);
+		client_free(value);
 		if (error != CS_OK)
 			return error;
 	}

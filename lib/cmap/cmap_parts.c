@@ -27,7 +27,7 @@ iteration_destroy(void *object)
 	struct iteration *iteration = object;
 
 	(void) pthread_mutex_destroy(&iteration->lock);
-	free(iteration);
+	client_free(iteration);
 }
 
 static struct client_handles iterations = { .destroy = iteration_destroy };
@@ -43,7 +43,7 @@ cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cma
 		return CS_ERR_INVALID_PARAM;
 	if (cmap == NULL)
 		return CS_ERR_BAD_HANDLE;
-	iteration = malloc(sizeof *iteration);
+	iteration = client_malloc(sizeof *iteration);
 	if (iteration == NULL)
 		return CS_ERR_NO_MEMORY;
 	(void) pthread_mutex_init(&iteration->lock, NULL);
@@ -117,7 +117,7 @@ cmap_iter_finalize(cmap_handle_t handle, cmap_iter_handle_t iter_handle)
 
 /* --- trackers --- */
 
-static struct client_handles trackers = { .destroy = free };
+static struct client_handles trackers = { .destroy = client_free };
 
 struct cmap_track *
 cmap_track_use(const struct cmap *cmap, uint64_t handle)
@@ -186,7 +186,7 @@ cmap_track_add(cmap_handle_t handle, const char *key_name, int32_t track_type,
 		return CS_ERR_BAD_HANDLE;
 	if (key_name == NULL)
 		key_name = "";
-	track = calloc(1, sizeof *track + strlen(key_name) + 1);
+	track = client_calloc(1, sizeof *track + strlen(key_name) + 1);
 	if (track == NULL)
 		return CS_ERR_NO_MEMORY;
 	track->notify_fn = notify_fn;

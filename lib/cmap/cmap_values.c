@@ -179,7 +179,7 @@ cmap_get_string(cmap_handle_t handle, const char *key_name, char **str)
 	if (error == CS_OK && type != CMAP_VALUETYPE_STRING)
 		error = CS_ERR_INVALID_PARAM;
 	if (error != CS_OK) {
-		free(text);
+		client_free(text);
 		return error;
 	}
 	*str = text;

@@ -47,7 +47,7 @@ confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
 
 	if (handle == NULL)
 		return CS_ERR_INVALID_PARAM;
-	confdb = calloc(1, sizeof *confdb);
+	confdb = client_calloc(1, sizeof *confdb);
 	if (confdb == NULL)
 		return CS_ERR_NO_MEMORY;
 	(void) __atomic_add_fetch(&connection_count, 1, __ATOMIC_ACQ_REL);

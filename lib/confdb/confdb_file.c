@@ -60,7 +60,7 @@ confdb_reload(confdb_handle_t handle, int flush, char *error_text, size_t errbuf
 	error = reload_request();
 	if (error != CS_OK && confdb_value_get(confdb, WHY_KEY, &why) == CS_OK) {
 		text_copy(error_text, errbuf_len, (const char *) why.data);
-		free(why.data);
+		client_free(why.data);
 	} else if (error != CS_OK) {
 		text_copy(error_text, errbuf_len, error == CS_ERR_NOT_SUPPORTED
 		    ? "this daemon reads its configuration file only when it starts"

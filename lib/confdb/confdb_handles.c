@@ -33,6 +33,21 @@ static struct {
 	uint32_t scan;			/* its number */
 } table = { .lock = PTHREAD_MUTEX_INITIALIZER, .scan_at = SCAN_FIRST };
 
+/* All connections share the table, so a signal handler must not find it locked. */
+static void
+table_lock(void)
+{
+	signals_defer();
+	(void) pthread_mutex_lock(&table.lock);
+}
+
+static void
+table_unlock(void)
+{
+	(void) pthread_mutex_unlock(&table.lock);
+	signals_resume();
+}
+
 static struct entries *
 slot(hdb_handle_t handle)
 {
@@ -57,7 +72,7 @@ table_grow(void)
 {
 	struct entries *old = table.slots;
 	const size_t old_size = table.size;
-	struct entries *slots = calloc(old_size == 0 ? TABLE_SIZE_FIRST : 2 * old_size,
+	struct entries *slots = client_calloc(old_size == 0 ? TABLE_SIZE_FIRST : 2 * old_size,
 	    sizeof *slots);
 	struct entry *entry;
 
@@ -70,7 +85,7 @@ table_grow(void)
 			LIST_REMOVE(entry, link);
 			LIST_INSERT_HEAD(slot(entry->handle), entry, link);
 		}
-	free(old);
+	client_free(old);
 	return true;
 }
 
@@ -109,11 +124,11 @@ confdb_object_handle(const char *prefix)
 
 	if (size == 1)
 		return OBJECT_PARENT_HANDLE;
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	entry = prefix_find(prefix, &handle);
 	if (entry == NULL) {
 		if (table.count < table.size || table_grow())
-			entry = malloc(sizeof *entry + size);
+			entry = client_malloc(sizeof *entry + size);
 		if (entry != NULL) {
 			entry->handle = handle;
 			memcpy(entry->prefix, prefix, size);
@@ -125,7 +140,7 @@ confdb_object_handle(const char *prefix)
 	}
 	if (entry != NULL)
 		entry->scan = table.scan;
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 	return handle;
 }
 
@@ -137,11 +152,11 @@ confdb_handle_known(hdb_handle_t object, char ret_prefix[CONFDB_PATH_SIZE])
 	ret_prefix[0] = '\0';
 	if (object == OBJECT_PARENT_HANDLE)
 		return CS_OK;
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	entry = entry_find(object);
 	if (entry != NULL)
 		memcpy(ret_prefix, entry->prefix, strlen(entry->prefix) + 1);
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 	return entry == NULL ? CS_ERR_ACCESS : CS_OK;
 }
 
@@ -149,7 +164,7 @@ static void
 entry_drop(struct entry *entry)
 {
 	LIST_REMOVE(entry, link);
-	free(entry);
+	client_free(entry);
 	table.count--;
 }
 
@@ -159,25 +174,25 @@ confdb_object_forget(const char *prefix)
 	struct entry *entry;
 	hdb_handle_t handle;
 
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	entry = prefix_find(prefix, &handle);
 	if (entry != NULL)
 		entry_drop(entry);
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 }
 
 void
 confdb_objects_end(void)
 {
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	for (size_t i = 0; i < table.size; i++)
 		while (!LIST_EMPTY(&table.slots[i]))
 			entry_drop(LIST_FIRST(&table.slots[i]));
-	free(table.slots);
+	client_free(table.slots);
 	table.slots = NULL;
 	table.size = 0;
 	table.scan_at = SCAN_FIRST;
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 }
 
 /* --- scans --- */
@@ -187,13 +202,13 @@ confdb_scan_begin(void)
 {
 	bool due;
 
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	due = table.count >= table.scan_at;
 	if (due) {
 		table.scan_at = SIZE_MAX;	/* one thread is enough */
 		table.scan++;
 	}
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 	return due;
 }
 
@@ -203,11 +218,11 @@ confdb_scan_found(const char *prefix)
 	struct entry *entry;
 	hdb_handle_t handle;
 
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	entry = prefix_find(prefix, &handle);
 	if (entry != NULL)
 		entry->scan = table.scan;
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 }
 
 void
@@ -215,7 +230,7 @@ confdb_scan_end(bool complete)
 {
 	struct entry *entry, *next;
 
-	(void) pthread_mutex_lock(&table.lock);
+	table_lock();
 	for (size_t i = 0; i < table.size && complete; i++)
 		for (entry = LIST_FIRST(&table.slots[i]); entry != NULL; entry = next) {
 			next = LIST_NEXT(entry, link);
@@ -223,5 +238,5 @@ confdb_scan_end(bool complete)
 				entry_drop(entry);
 		}
 	table.scan_at = 2 * table.count > SCAN_FIRST ? 2 * table.count : SCAN_FIRST;
-	(void) pthread_mutex_unlock(&table.lock);
+	table_unlock();
 }

@@ -184,7 +184,7 @@ value_hand_over(struct confdb_value *value, void *data, size_t *ret_len,
 			*ret_type = value->type;
 		error = CS_OK;
 	}
-	free(value->data);
+	client_free(value->data);
 	return error;
 }
 

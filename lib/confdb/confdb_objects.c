@@ -66,7 +66,7 @@ walk_start(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kin
 	if (error != CS_OK)
 		return error;
 	if (walk == NULL) {
-		walk = malloc(sizeof *walk);
+		walk = client_malloc(sizeof *walk);
 		if (walk == NULL)
 			return CS_ERR_NO_MEMORY;
 		walk->kind = kind;
@@ -81,7 +81,7 @@ void
 confdb_walk_drop(struct confdb_walk *walk)
 {
 	LIST_REMOVE(walk, link);
-	free(walk);
+	client_free(walk);
 }
 
 void

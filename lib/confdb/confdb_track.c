@@ -39,40 +39,53 @@ prefix_compare(const void *prefix, const void *key)
 	return strncmp(prefix, key, strlen(prefix));
 }
 
+/* The functions of <search.h> allocate and free memory, so these three defer signals. */
 static bool
 key_add(struct confdb_track *track, const char *key)
 {
+	SIGNALS_DEFER;
 	char *copy;
 
 	if (tfind(key, &track->keys, key_compare) != NULL)
 		return true;
-	copy = strdup(key);
+	copy = client_strdup(key);
 	if (copy != NULL && tsearch(copy, &track->keys, key_compare) != NULL)
 		return true;
-	free(copy);
+	client_free(copy);
 	return false;
 }
 
 static bool
 key_remove(struct confdb_track *track, const char *key)
 {
+	SIGNALS_DEFER;
 	void *node = tfind(key, &track->keys, key_compare);
 	char *copy;
 
-	if (node == NULL)
+	if (node == NULL || client_heap_is_interrupted())
 		return false;
 	copy = *(char **) node;
 	(void) tdelete(key, &track->keys, key_compare);
-	free(copy);
+	client_free(copy);
 	return true;
+}
+
+static void
+keys_drop(struct confdb_track *track)
+{
+	SIGNALS_DEFER;
+
+	if (!client_heap_is_interrupted())
+		tdestroy(track->keys, free);
+	track->keys = NULL;
 }
 
 static void
 track_drop(struct confdb_track *track)
 {
 	LIST_REMOVE(track, link);
-	tdestroy(track->keys, free);
-	free(track);
+	keys_drop(track);
+	client_free(track);
 }
 
 void
@@ -103,8 +116,7 @@ track_ask(const struct confdb *confdb, struct confdb_track *track)
 	const cs_error_t error = cmap_call_track(&confdb->calls, track->prefix, track->events,
 	    track->cookie, &track->id);
 
-	tdestroy(track->keys, free);
-	track->keys = NULL;
+	keys_drop(track);
 	return error == CS_OK && !track->is_reload ? keys_learn(confdb, track) : error;
 }
 
@@ -145,7 +157,7 @@ reload_follow(struct confdb *confdb)
 			return CS_OK;
 	if (confdb->callbacks.confdb_reload_notify_fn == NULL)
 		return CS_OK;
-	track = calloc(1, sizeof *track);
+	track = client_calloc(1, sizeof *track);
 	if (track == NULL)
 		return CS_ERR_NO_MEMORY;
 	track->is_reload = true;
@@ -168,7 +180,7 @@ confdb_track_changes(confdb_handle_t handle, hdb_handle_t object_handle, unsigne
 		return CS_ERR_INVALID_PARAM;
 	if (confdb == NULL)
 		return CS_ERR_BAD_HANDLE;
-	track = calloc(1, sizeof *track);
+	track = client_calloc(1, sizeof *track);
 	if (track == NULL)
 		return CS_ERR_NO_MEMORY;
 	track->recursive = depth == CONFDB_TRACK_DEPTH_RECURSIVE;
@@ -184,7 +196,7 @@ confdb_track_changes(confdb_handle_t handle, hdb_handle_t object_handle, unsigne
 			error = reload_follow(confdb);
 		(void) pthread_mutex_unlock(&confdb->lock);
 	} else {
-		free(track);
+		client_free(track);
 	}
 	return confdb_error(error);
 }
@@ -292,8 +304,8 @@ objects_began(struct confdb *confdb, confdb_handle_t handle, const struct reach 
 	memcpy(parent, reach->top, sizeof parent);
 	while (object_on_way(reach, parent, key, &object) && !confdb_is_closed(handle)) {
 		if (strlen(object.prefix) >= first)
-			notify(handle, confdb_object_handle(parent),
-			    confdb_object_handle(object.prefix), object.name, strlen(object.name));
+			CLIENT_OUTSIDE(notify(handle, confdb_object_handle(parent),
+			    confdb_object_handle(object.prefix), object.name, strlen(object.name)));
 		memcpy(parent, object.prefix, sizeof parent);
 	}
 	return true;
@@ -318,8 +330,8 @@ objects_ended(struct confdb *confdb, confdb_handle_t handle, const struct reach 
 	while (strlen(prefix) >= last && !confdb_is_closed(handle)) {
 		confdb_object_split(prefix, &object, parent);
 		if (notify != NULL)
-			notify(handle, confdb_object_handle(parent), object.name,
-			    strlen(object.name));
+			CLIENT_OUTSIDE(notify(handle, confdb_object_handle(parent), object.name,
+			    strlen(object.name)));
 		confdb_object_forget(prefix);
 		memcpy(prefix, parent, sizeof prefix);
 	}
@@ -350,11 +362,11 @@ key_changed(struct confdb *confdb, confdb_handle_t handle, const struct reach *r
 	    deleted ? event->old_data : event->new_data,
 	    deleted ? event->head.old_len : event->head.new_len, &value) != CS_OK)
 		return false;
-	notify(handle, deleted ? OBJECT_KEY_DELETED :
+	CLIENT_OUTSIDE(notify(handle, deleted ? OBJECT_KEY_DELETED :
 	    event->head.event == CMAP_TRACK_ADD ? OBJECT_KEY_CREATED : OBJECT_KEY_REPLACED,
 	    confdb_object_handle(parent), confdb_object_handle(object.prefix), object.name,
-	    strlen(object.name), name, strlen(name), value.data, value.len);
-	free(value.data);
+	    strlen(object.name), name, strlen(name), value.data, value.len));
+	client_free(value.data);
 	return true;
 }
 
@@ -365,8 +377,8 @@ reload_changed(const struct confdb *confdb, confdb_handle_t handle, const struct
 
 	if (event->head.new_len != 1 || notify == NULL)
 		return false;
-	notify(handle, *(const uint8_t *) event->new_data != 0 ? CONFDB_RELOAD_NOTIFY_START :
-	    CONFDB_RELOAD_NOTIFY_END);
+	CLIENT_OUTSIDE(notify(handle, *(const uint8_t *) event->new_data != 0
+	    ? CONFDB_RELOAD_NOTIFY_START : CONFDB_RELOAD_NOTIFY_END));
 	return true;
 }
 

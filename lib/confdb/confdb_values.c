@@ -28,7 +28,7 @@ confdb_value_unsigned(uint32_t type, const void *data)
 static cs_error_t
 value_copy(confdb_value_types_t type, const void *data, size_t len, struct confdb_value *ret_value)
 {
-	uint8_t *copy = malloc(len + 1);
+	uint8_t *copy = client_malloc(len + 1);
 
 	if (copy == NULL)
 		return CS_ERR_NO_MEMORY;
@@ -89,7 +89,7 @@ confdb_value_get(const struct confdb *confdb, const char *key, struct confdb_val
 	if (error != CS_OK)
 		return error;
 	error = confdb_value_convert(key, type, data, len, ret_value);
-	free(data);
+	client_free(data);
 	return error;
 }
 

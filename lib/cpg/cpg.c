@@ -29,7 +29,7 @@ messages_drop(struct cpg *cpg)
 		struct cpg_own *own = STAILQ_FIRST(&cpg->own);
 
 		STAILQ_REMOVE_HEAD(&cpg->own, link);
-		free(own);
+		client_free(own);
 	}
 }
 
@@ -43,7 +43,7 @@ cpg_destroy(void *object)
 		struct cpg_zcb *zcb = LIST_FIRST(&cpg->zcb);
 
 		LIST_REMOVE(zcb, link);
-		free(zcb);
+		client_free(zcb);
 	}
 	(void) pthread_mutex_destroy(&cpg->lock);
 	(void) pthread_mutex_destroy(&cpg->large_lock);
@@ -160,7 +160,7 @@ cpg_restore(void *object)
 static cs_error_t
 cpg_new(const cpg_model_v1_data_t *model, void *context, cpg_handle_t *ret_handle)
 {
-	struct cpg *cpg = calloc(1, sizeof *cpg);
+	struct cpg *cpg = client_calloc(1, sizeof *cpg);
 	cs_error_t error;
 
 	if (cpg == NULL)
@@ -212,10 +212,24 @@ cpg_initialize(cpg_handle_t *handle, cpg_callbacks_t *callbacks)
 	return cpg_new(&v1, NULL, handle);
 }
 
+/* This call makes the other members see a leave, not a death.  Afterwards this process can join
+ * again with another handle at once.  A signal handler that has interrupted a call must do without
+ * it, because half of a record may be in the ring. */
+static void
+goodbye_say(struct cpg *cpg)
+{
+	struct cpg_wire_reply reply;
+
+	if (!client_enter(cpg))
+		return;
+	if (cpg_is_joined(cpg))
+		(void) cpg_call(cpg, CPG_CALL_FINALIZE, NULL, 0, &reply, sizeof reply);
+	client_leave(cpg);
+}
+
 cs_error_t
 cpg_finalize(cpg_handle_t handle)
 {
-	struct cpg_wire_reply reply;
 	struct cpg *cpg;
 	void *object;
 	/* session_use() would join an inherited group only to leave it. */
@@ -226,10 +240,7 @@ cpg_finalize(cpg_handle_t handle)
 	cpg = object;
 	error = client_handle_close(&cpg_handles, handle);
 	if (error == CS_OK) {
-		/* This call makes the other members see a leave, not a death.  Afterwards this
-		 * process can join again with another handle at once. */
-		if (cpg_is_joined(cpg))
-			(void) cpg_call(cpg, CPG_CALL_FINALIZE, NULL, 0, &reply, sizeof reply);
+		goodbye_say(cpg);
 		client_interrupt(cpg->session.client);
 	}
 	client_handle_put(&cpg_handles, handle);

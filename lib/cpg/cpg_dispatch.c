@@ -26,7 +26,7 @@ static void
 partial_drop(struct cpg_partial *partial)
 {
 	LIST_REMOVE(partial, link);
-	free(partial);
+	client_free(partial);
 }
 
 void
@@ -67,8 +67,8 @@ call_deliver(struct cpg *cpg, cpg_handle_t handle, uint32_t node_id, uint32_t pi
 	struct cpg_name group = cpg->group;
 
 	if (cpg->model.cpg_deliver_fn != NULL)
-		cpg->model.cpg_deliver_fn(handle, &group, node_id,
-		    cpg_pid_shown(cpg, node_id, pid), msg, len);
+		CLIENT_OUTSIDE(cpg->model.cpg_deliver_fn(handle, &group, node_id,
+		    cpg_pid_shown(cpg, node_id, pid), msg, len));
 }
 
 static enum outcome
@@ -92,7 +92,7 @@ partial_begin(struct cpg *cpg, const struct cpg_wire_deliver_part *head)
 		partial_drop(partial);
 	if (head->total_bytes > CPG_WIRE_LARGE_BYTES_MAX)
 		return BROKEN;
-	partial = malloc(sizeof *partial + head->total_bytes);
+	partial = client_malloc(sizeof *partial + head->total_bytes);
 	if (partial == NULL)
 		return NO_MEMORY;
 	*partial = (struct cpg_partial) { .node_id = head->node_id, .pid = head->pid,
@@ -139,7 +139,7 @@ on_part(struct cpg *cpg, cpg_handle_t handle, const uint8_t *data, size_t len)
 	}
 	LIST_REMOVE(partial, link);
 	call_deliver(cpg, handle, partial->node_id, partial->pid, partial->data, partial->len);
-	free(partial);
+	client_free(partial);
 	return DONE;
 }
 
@@ -157,7 +157,7 @@ on_own(struct cpg *cpg, cpg_handle_t handle)
 	if (own == NULL)
 		return BROKEN;
 	call_deliver(cpg, handle, cpg->node_id, cpg->pid, own->data, own->len);
-	free(own);
+	client_free(own);
 	return DONE;
 }
 
@@ -215,8 +215,8 @@ on_confchg(struct cpg *cpg, cpg_handle_t handle, uint8_t *data, size_t len)
 	partials_update(cpg, left, head.left_count, head.joined_count);
 	pids_show(cpg, members, count);
 	if (cpg->model.cpg_confchg_fn != NULL)
-		cpg->model.cpg_confchg_fn(handle, &group, members, head.member_count, left,
-		    head.left_count, joined, head.joined_count);
+		CLIENT_OUTSIDE(cpg->model.cpg_confchg_fn(handle, &group, members, head.member_count,
+		    left, head.left_count, joined, head.joined_count));
 	return DONE;
 }
 
@@ -233,8 +233,8 @@ on_totem(const struct cpg *cpg, cpg_handle_t handle, const uint8_t *data, size_t
 		return BROKEN;
 	ring = (struct cpg_ring_id) { .nodeid = head.ring_rep, .seq = head.ring_seq };
 	if (cpg->model.cpg_totem_confchg_fn != NULL)
-		cpg->model.cpg_totem_confchg_fn(handle, ring, head.member_count,
-		    (const uint32_t *) (const void *) (data + sizeof head));
+		CLIENT_OUTSIDE(cpg->model.cpg_totem_confchg_fn(handle, ring, head.member_count,
+		    (const uint32_t *) (const void *) (data + sizeof head)));
 	return DONE;
 }
 

@@ -24,8 +24,8 @@ iteration_destroy(void *object)
 	struct iteration *iteration = object;
 
 	(void) pthread_mutex_destroy(&iteration->lock);
-	free(iteration->entry);
-	free(iteration);
+	client_free(iteration->entry);
+	client_free(iteration);
 }
 
 static struct client_handles iterations = { .destroy = iteration_destroy };
@@ -36,7 +36,7 @@ append(const struct cpg *cpg, struct iteration *iteration, const struct cpg_wire
 	size_t count = iteration->count + page->count;
 	struct cpg_wire_entry *entry;
 
-	entry = realloc(iteration->entry, (count + 1) * sizeof *entry);
+	entry = client_realloc(iteration->entry, (count + 1) * sizeof *entry);
 	if (entry == NULL)
 		return CS_ERR_NO_MEMORY;
 	memcpy(entry + iteration->count, page->entry, page->count * sizeof *entry);
@@ -89,7 +89,7 @@ cpg_iteration_initialize(cpg_handle_t handle, cpg_iteration_type_t iteration_typ
 	}
 	if (cpg == NULL)
 		return CS_ERR_BAD_HANDLE;
-	iteration = calloc(1, sizeof *iteration);
+	iteration = client_calloc(1, sizeof *iteration);
 	if (iteration == NULL)
 		return CS_ERR_NO_MEMORY;
 	(void) pthread_mutex_init(&iteration->lock, NULL);
@@ -114,12 +114,14 @@ cpg_iteration_next(cpg_iteration_handle_t handle, struct cpg_iteration_descripti
 	if (error != CS_OK)
 		return error;
 	iteration = object;
+	signals_defer();
 	(void) pthread_mutex_lock(&iteration->lock);
 	if (iteration->next < iteration->count)
 		memcpy(description, &iteration->entry[iteration->next++], sizeof *description);
 	else
 		error = CS_ERR_NO_SECTIONS;
 	(void) pthread_mutex_unlock(&iteration->lock);
+	signals_resume();
 	client_handle_put(&iterations, handle);
 	return error;
 }

@@ -42,7 +42,7 @@ send_whole(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 	cs_error_t error;
 
 	if (iov_len > PARTS_ON_STACK) {
-		parts = malloc((iov_len + 1u) * sizeof *parts);
+		parts = client_malloc((iov_len + 1u) * sizeof *parts);
 		if (parts == NULL)
 			return CS_ERR_NO_MEMORY;
 	}
@@ -51,7 +51,7 @@ send_whole(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 		memcpy(parts + 1, iov, iov_len * sizeof *iov);
 	error = client_send(cpg->session.client, CPG_RECORD_MCAST, parts, iov_len + 1u);
 	if (parts != few)
-		free(parts);
+		client_free(parts);
 	return error;
 }
 
@@ -67,7 +67,7 @@ wait_a_little(void)
 static struct cpg_own *
 own_new(const struct iovec *iov, unsigned int iov_len, size_t total)
 {
-	struct cpg_own *own = malloc(sizeof *own + total);
+	struct cpg_own *own = client_malloc(sizeof *own + total);
 
 	if (own == NULL)
 		return NULL;
@@ -173,7 +173,7 @@ send_large(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 	}
 	(void) pthread_mutex_unlock(&cpg->large_lock);
 	if (error != CS_OK)
-		free(own);
+		client_free(own);
 	return error;
 }
 
@@ -235,7 +235,7 @@ cpg_zcb_alloc(cpg_handle_t handle, size_t size, void **buffer)
 		return CS_ERR_INVALID_PARAM;
 	if (cpg == NULL)
 		return CS_ERR_BAD_HANDLE;
-	zcb = size > CPG_WIRE_LARGE_BYTES_MAX ? NULL : malloc(sizeof *zcb + size);
+	zcb = size > CPG_WIRE_LARGE_BYTES_MAX ? NULL : client_malloc(sizeof *zcb + size);
 	if (zcb != NULL) {
 		zcb->size = size;
 		(void) pthread_mutex_lock(&cpg->lock);
@@ -263,7 +263,7 @@ cpg_zcb_free(cpg_handle_t handle, void *buffer)
 	(void) pthread_mutex_unlock(&cpg->lock);
 	if (zcb == NULL)
 		return CS_ERR_INVALID_PARAM;
-	free(zcb);
+	client_free(zcb);
 	return CS_OK;
 }
 

@@ -33,7 +33,7 @@ corosync_client_connect(corosync_client_handle_t *handle, const char *service,
 
 	if (handle == NULL || service == NULL || service[0] == '\0')
 		return CS_ERR_INVALID_PARAM;
-	connection = calloc(1, sizeof *connection);
+	connection = client_calloc(1, sizeof *connection);
 	if (connection == NULL)
 		return CS_ERR_NO_MEMORY;
 	connection->on_event = on_event;
@@ -117,8 +117,8 @@ connection_event(void *object, corosync_client_handle_t handle, const struct cli
 	const struct connection *connection = object;
 
 	if (connection->on_event != NULL)
-		connection->on_event(handle, record->function, record->data, record->len,
-		    connection->context);
+		CLIENT_OUTSIDE(connection->on_event(handle, record->function, record->data,
+		    record->len, connection->context));
 	return CS_OK;
 }
 

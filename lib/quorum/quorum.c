@@ -68,12 +68,12 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 
 	if (handle == NULL)
 		return CS_ERR_INVALID_PARAM;
-	quorum = calloc(1, sizeof *quorum);
+	quorum = client_calloc(1, sizeof *quorum);
 	if (quorum == NULL)
 		return CS_ERR_NO_MEMORY;
 	error = callbacks_take(quorum, model, model_data);
 	if (error != CS_OK) {
-		free(quorum);
+		client_free(quorum);
 		return error;
 	}
 	atomic_init(&quorum->session.context, context);
@@ -142,9 +142,9 @@ event_nodes(const struct quorum *quorum, quorum_handle_t handle, const struct cl
 	if (record->len - sizeof head != sizeof *list * ((uint64_t) head.member_count
 	    + head.joined_count + head.left_count))
 		return false;
-	quorum->nodes_v1(handle, (struct quorum_ring_id) { head.ring_rep, head.ring_seq },
-	    head.member_count, list, head.joined_count, list + head.member_count, head.left_count,
-	    list + head.member_count + head.joined_count);
+	CLIENT_OUTSIDE(quorum->nodes_v1(handle, (struct quorum_ring_id) { head.ring_rep,
+	    head.ring_seq }, head.member_count, list, head.joined_count, list + head.member_count,
+	    head.left_count, list + head.member_count + head.joined_count));
 	return true;
 }
 
@@ -163,11 +163,12 @@ event_quorum(const struct quorum *quorum, quorum_handle_t handle,
 	if (record->len - sizeof head != (uint64_t) head.member_count * sizeof *from.list)
 		return false;
 	if (quorum->notify_v0 != NULL)
-		quorum->notify_v0(handle, head.quorate, head.ring_seq, head.member_count,
-		    from.list);
+		CLIENT_OUTSIDE(quorum->notify_v0(handle, head.quorate, head.ring_seq,
+		    head.member_count, from.list));
 	if (quorum->notify_v1 != NULL)
-		quorum->notify_v1(handle, head.quorate, (struct quorum_ring_id) { head.ring_rep,
-		    head.ring_seq }, head.member_count, from.list);
+		CLIENT_OUTSIDE(quorum->notify_v1(handle, head.quorate,
+		    (struct quorum_ring_id) { head.ring_rep, head.ring_seq }, head.member_count,
+		    from.list));
 	return quorum->notify_v0 != NULL || quorum->notify_v1 != NULL;
 }
 

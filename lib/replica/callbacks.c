@@ -27,9 +27,9 @@ digest_make(struct replica *replica)
 
 	if (len < 0 || (size_t) len > sizeof digest)
 		return;
-	(void) pthread_mutex_lock(&replica->lock);
+	shell_lock(replica);
 	core_digest_made(&replica->core, digest, (size_t) len);
-	(void) pthread_mutex_unlock(&replica->lock);
+	shell_unlock(replica);
 }
 
 static bool
@@ -95,7 +95,7 @@ batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
 	uint64_t command_count = 0;
 	bool pauses = false;
 
-	(void) pthread_mutex_unlock(&replica->lock);
+	shell_unlock(replica);
 	for (; called < left && !pauses && !flag_read(&replica->mute); called++) {
 		good += job_call(replica, &jobs[called], &status, good == called);
 		command_count += jobs[called].kind == JOB_APPLY && jobs[called].data != NULL;
@@ -103,7 +103,7 @@ batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
 		    || jobs[called + 1].kind != JOB_APPLY
 		    || clock_read_ns(CLOCK_MONOTONIC_COARSE) != tick_ns);
 	}
-	(void) pthread_mutex_lock(&replica->lock);
+	shell_lock(replica);
 	*now_ns = shell_now_ns(replica);
 	count = pauses ? called : left;
 	replica->batch.next += count;
@@ -133,13 +133,13 @@ batch_abandon(void *object)
 {
 	struct replica *replica = object;
 
-	(void) pthread_mutex_lock(&replica->lock);
+	shell_lock(replica);
 	core_stop(&replica->core, "A callback has ended with an exception.");
 	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
 	if (replica->core.offer.in_callback)
 		snapshot_end_here(replica, false);
 	shell_settle(replica);
-	(void) pthread_mutex_unlock(&replica->lock);
+	shell_unlock(replica);
 }
 
 /* Commands that the callbacks submit are sent together, at least once a millisecond. */

@@ -172,6 +172,12 @@ events_take(struct replica *replica, bool quorum)
 	return error == CS_OK || error == CS_ERR_TRY_AGAIN;
 }
 
+static enum ending
+ending_get(const struct replica *replica)
+{
+	return __atomic_load_n(&replica->ending, __ATOMIC_ACQUIRE);
+}
+
 /* Let the protocol run, and wait without the lock.  Of `fds`, the caller sets the daemon's. */
 static void
 events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit_ns)
@@ -201,6 +207,10 @@ events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit
 	(void) pthread_mutex_lock(&replica->lock);
 	if (fds[FD_CHILD].revents != 0 || snapshot_hangs(replica))
 		snapshot_collect(replica);
+	if (ending_get(replica) != ENDING_NONE) {
+		replica->closed = true;
+		shell_settle(replica);
+	}
 }
 
 /* --- connecting ---------------------------------------------------------------------------- */
@@ -400,6 +410,10 @@ connection_run(void *argument)
 	replica->thread_runs = false;
 	(void) pthread_cond_broadcast(&replica->ended);
 	(void) pthread_mutex_unlock(&replica->lock);
+	while (ending_get(replica) == ENDING_ASKED)
+		clock_sleep(YIELD_NS);
+	if (ending_get(replica) == ENDING_RELEASED)
+		shell_handle_put(replica);
 	shell_put(replica);
 	return NULL;
 }

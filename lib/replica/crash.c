@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
+#include "lib/client/signals.h"
 #include "lib/replica/shell.h"
 #include "lib/replica/suspect.h"
 
@@ -43,7 +45,8 @@ crash_note_write(const struct replica *replica, const char *file, const struct j
 	const struct wire_suspect suspect = { replica->core.origin, job->position,
 	    suspect_sum(&job->entry->head, job->data) };
 	uint8_t head[SUSPECT_BYTES + sizeof job->entry->head];
-	const int fd = openat(replica->crash_fd, file, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	const int fd = descriptor_lift(openat(replica->crash_fd, file,
+	    O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
 	bool is_written;
 
 	(void) wire_put(suspect_put(head, &suspect), &job->entry->head, sizeof job->entry->head);
@@ -103,7 +106,8 @@ signals_catch(void)
 {
 	static const int numbers[] = { SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP, SIGSYS };
 
-	has_key = pthread_key_create(&watch_key, watch_free) == 0;
+	__atomic_store_n(&has_key, pthread_key_create(&watch_key, watch_free) == 0,
+	    __ATOMIC_RELEASE);
 	(void) atexit(on_program_exit);
 	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0] && has_key; i++) {
 		struct sigaction action;
@@ -119,16 +123,16 @@ signals_catch(void)
 
 /* Without a stack of its own, the handler cannot run after a stack overflow.  NULL: no memory. */
 static struct watch *
-watch_get(void)
+watch_new(void)
 {
 	static pthread_once_t once = PTHREAD_ONCE_INIT;
+	SIGNALS_DEFER;		/* a handler's exit() would wait for the lock of atexit() */
 	struct watch *watch;
 	stack_t stack;
 
 	(void) pthread_once(&once, signals_catch);
-	watch = has_key ? pthread_getspecific(watch_key) : NULL;
-	if (watch != NULL || !has_key || (watch = calloc(1, sizeof *watch)) == NULL)
-		return watch;
+	if (!has_key || (watch = calloc(1, sizeof *watch)) == NULL)
+		return NULL;
 	if (pthread_setspecific(watch_key, watch) != 0) {
 		free(watch);
 		return NULL;
@@ -137,6 +141,15 @@ watch_get(void)
 		(void) sigaltstack(&(stack_t) { .ss_sp = watch->stack, .ss_size = STACK_BYTES },
 		    NULL);
 	return watch;
+}
+
+static struct watch *
+watch_get(void)
+{
+	struct watch *watch = __atomic_load_n(&has_key, __ATOMIC_ACQUIRE)
+	    ? pthread_getspecific(watch_key) : NULL;
+
+	return watch != NULL ? watch : watch_new();
 }
 
 /* The program has got past the command that the file names. */
@@ -199,7 +212,7 @@ crash_prepare(struct replica *replica)
 {
 	if (replica->crash_fd >= 0)
 		(void) close(replica->crash_fd);
-	replica->crash_fd = fcntl(replica->disk.directory.fd, F_DUPFD_CLOEXEC, 0);
+	replica->crash_fd = fcntl(replica->disk.directory.fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 	replica->crash_position = replica->core.crash.position;
 	replica->skip_position = replica->core.recorded.position;
 	unfinished_prepare(replica);

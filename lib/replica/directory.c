@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
 #include "lib/replica/core.h"
 #include "lib/replica/directory.h"
 
@@ -53,7 +54,8 @@ file_fd(struct directory *directory, const char *name, int flags)
 	file = file_find(directory, NULL);
 	if (file == NULL)
 		return -EMFILE;
-	file->fd = outcome(openat(directory->fd, name, directory->mode | O_CLOEXEC | flags, 0600));
+	file->fd = outcome(descriptor_lift(openat(directory->fd, name,
+	    directory->mode | O_CLOEXEC | flags, 0600)));
 	file->name = file->fd >= 0 ? name : NULL;
 	return file->fd;
 }
@@ -210,7 +212,7 @@ path_make(const char *path)
 		    && errno != EEXIST)
 			return -errno;
 		memcpy(part + end, "/..", sizeof "/..");
-		parent = open(part, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+		parent = descriptor_lift(open(part, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 		if (parent < 0)
 			continue;
 		error = outcome(fsync(parent));
@@ -261,8 +263,8 @@ lock_keep(struct directory *directory, int fd)
 static int
 lock_take(struct directory *directory)
 {
-	const int fd = openat(directory->fd, DIRECTORY_LOCK_FILE, O_RDWR | O_CREAT | O_CLOEXEC,
-	    0600);
+	const int fd = descriptor_lift(openat(directory->fd, DIRECTORY_LOCK_FILE,
+	    O_RDWR | O_CREAT | O_CLOEXEC, 0600));
 	int error;
 
 	if (fd < 0)
@@ -310,7 +312,7 @@ directory_peek(struct directory *directory, const char *path)
 	*directory = (struct directory) { .path = path, .mode = O_RDONLY | O_NONBLOCK,
 	    .locked.fd = -1, .lock = MAP_FAILED, .files = { directory, file_write, file_read,
 	    file_size, file_sync, file_rename, file_remove, file_check, file_uncache } };
-	directory->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	directory->fd = descriptor_lift(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 	return directory->fd < 0 ? -errno : 0;
 }
 
@@ -325,8 +327,8 @@ directory_open(struct directory *directory, const char *path)
 		return unmade != 0 ? unmade : error;
 	directory->mode = O_RDWR;
 	(void) stat("/", &directory->root_status);
-	if ((fd = openat(directory->fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
-		return -errno;
+	if ((fd = descriptor_lift(openat(directory->fd, ".",
+	    O_RDONLY | O_DIRECTORY | O_CLOEXEC))) < 0) return -errno;
 	private_fd_keep(&directory->locked, fd);
 	return lock_wait(fd) == -EWOULDBLOCK ? -EWOULDBLOCK : lock_take(directory);
 }

@@ -14,7 +14,7 @@ libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica
 	lib/replica/voters.c lib/replica/node_history.c
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
-	lib/replica/crash.c lib/replica/unfinished.c \
+	lib/replica/crash.c lib/replica/reentry.c lib/replica/unfinished.c \
 	lib/replica/mark.c lib/replica/mark.h \
 	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \
 	lib/replica/operator.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c

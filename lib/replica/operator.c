@@ -10,6 +10,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
 #include "lib/replica/operator.h"
 #include "lib/replica/shell.h"
 
@@ -220,7 +221,7 @@ operator_start(struct replica *replica)
 	operator->replica = replica;
 	operator->group = replica->group;
 	memcpy(operator->group.value, OPERATOR_GROUP_PREFIX, sizeof OPERATOR_GROUP_PREFIX - 1);
-	operator->stop_fd = eventfd(0, EFD_CLOEXEC);
+	operator->stop_fd = descriptor_lift(eventfd(0, EFD_CLOEXEC));
 	if (operator->stop_fd >= 0 && getrandom(&operator->answers.id, sizeof(uint64_t), 0) > 0
 	    && process_thread_start(operator_run, operator))
 		return operator;

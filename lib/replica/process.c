@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
 #include "lib/replica/process.h"
 
 #define THREAD_ENDS	0x404u	/* PF_EXITING and PF_SIGNALED, among the flags of proc(5) */
@@ -96,7 +97,7 @@ process_is_ending(int pid)
 	(void) snprintf(text, sizeof text, "/proc/%d/task/*/stat", pid);
 	ends = glob(text, GLOB_NOSORT, NULL, &threads) == 0;
 	for (size_t i = 0; ends && i < threads.gl_pathc; i++) {
-		FILE *file = fopen(threads.gl_pathv[i], "re");
+		FILE *file = descriptor_fopen(threads.gl_pathv[i]);
 		unsigned long long flags, pending;
 
 		if (file == NULL)
@@ -116,7 +117,7 @@ bool
 lock_holder_is_ending(int fd)
 {
 	struct stat status;
-	FILE *locks = fstat(fd, &status) == 0 ? fopen("/proc/locks", "re") : NULL;
+	FILE *locks = fstat(fd, &status) == 0 ? descriptor_fopen("/proc/locks") : NULL;
 	unsigned long long inode;
 	bool ends = false;
 	char line[256];

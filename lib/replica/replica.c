@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "lib/client/client.h"
+#include "lib/client/descriptors.h"
 #include "lib/replica/operator.h"
 #include "lib/replica/shell.h"
 
@@ -82,28 +83,37 @@ shell_put(struct replica *replica)
 static void
 replica_destroy(void *object)
 {
+	SIGNALS_DEFER;
+
 	operator_stop(((struct replica *) object)->operator);
 	shell_put(object);
 }
 
 static struct client_handles handles = { .destroy = replica_destroy };
 
-/* Get the replica with its lock; NULL: the handle is not valid. */
+void
+shell_handle_put(const struct replica *replica)
+{
+	client_handle_put(&handles, replica->handle);
+}
+
+/* Get the replica with its lock.  NULL: the handle is not valid, or a signal handler has
+ * interrupted the library. */
 static struct replica *
 replica_enter(replica_handle_t handle)
 {
 	void *object;
 
-	if (client_handle_get(&handles, handle, &object) != CS_OK)
+	if (corosync_replica_is_entered() || client_handle_get(&handles, handle, &object) != CS_OK)
 		return NULL;
-	(void) pthread_mutex_lock(&((struct replica *) object)->lock);
+	shell_lock(object);
 	return object;
 }
 
 static cs_error_t
 replica_leave(replica_handle_t handle, struct replica *replica, cs_error_t error)
 {
-	(void) pthread_mutex_unlock(&replica->lock);
+	shell_unlock(replica);
 	client_handle_put(&handles, handle);
 	return error;
 }
@@ -162,33 +172,24 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	replica->batch_count = 1;
 	replica->count = replica->core.count = options->count;
 	replica->timer_ns = NEVER;
-	replica->fd = epoll_create1(EPOLL_CLOEXEC);
-	replica->jobs_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	replica->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	replica->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
+	replica->fd = descriptor_lift(epoll_create1(EPOLL_CLOEXEC));
+	replica->jobs_fd = descriptor_lift(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+	replica->wake_fd = descriptor_lift(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+	replica->timer_fd = descriptor_lift(timerfd_create(CLOCK_MONOTONIC,
+	    TFD_CLOEXEC | TFD_NONBLOCK));
 	return has_id && replica->wake_fd >= 0 && (replica->directory != NULL || !settings.durable)
 	    && epoll_ctl(replica->fd, EPOLL_CTL_ADD, replica->jobs_fd, &event) == 0
 	    && epoll_ctl(replica->fd, EPOLL_CTL_ADD, replica->timer_fd, &event) == 0;
 }
 
-cs_error_t
-replica_initialize(replica_handle_t *handle, const char *name,
-    const replica_callbacks_t *callbacks, const struct replica_options *options, void *context)
+/* The caller has called shell_enter(). */
+static cs_error_t
+replica_start(replica_handle_t *handle, const char *name, const replica_callbacks_t *callbacks,
+    const struct replica_options *options, void *context)
 {
-	CANCEL_DEFER;
-	static const struct replica_options defaults;
-	struct replica *replica;
+	struct replica *replica = calloc(1, sizeof *replica);
 	cs_error_t error;
 
-	if (options == NULL)
-		options = &defaults;
-	if (handle == NULL || name == NULL || name[0] == '\0' || callbacks == NULL
-	    || callbacks->apply == NULL || callbacks->snapshot == NULL || callbacks->restore == NULL
-	    || !options_are_valid(options))
-		return CS_ERR_INVALID_PARAM;
-	if (strlen(name) > REPLICA_NAME_MAX)
-		return CS_ERR_NAME_TOO_LONG;
-	replica = calloc(1, sizeof *replica);
 	if (replica == NULL)
 		return CS_ERR_NO_MEMORY;
 	replica->callbacks = *callbacks;
@@ -216,8 +217,33 @@ replica_initialize(replica_handle_t *handle, const char *name,
 		return CS_OK;
 	(void) __atomic_sub_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 	replica->thread_runs = false;
+	shell_leave();
 	(void) replica_finalize(*handle);
 	return CS_ERR_NO_RESOURCES;
+}
+
+cs_error_t
+replica_initialize(replica_handle_t *handle, const char *name,
+    const replica_callbacks_t *callbacks, const struct replica_options *options, void *context)
+{
+	CANCEL_DEFER;
+	static const struct replica_options defaults;
+	cs_error_t error;
+
+	if (options == NULL)
+		options = &defaults;
+	if (handle == NULL || name == NULL || name[0] == '\0' || callbacks == NULL
+	    || callbacks->apply == NULL || callbacks->snapshot == NULL || callbacks->restore == NULL
+	    || !options_are_valid(options))
+		return CS_ERR_INVALID_PARAM;
+	if (strlen(name) > REPLICA_NAME_MAX)
+		return CS_ERR_NAME_TOO_LONG;
+	if (corosync_replica_is_entered())
+		return CS_ERR_NO_MEMORY;	/* a signal may have interrupted the allocator */
+	shell_enter();
+	error = replica_start(handle, name, callbacks, options, context);
+	shell_leave();
+	return error;
 }
 
 /* Without callbacks a replica cannot hand its state on, so it does not wait for a chance to.  Nor
@@ -293,9 +319,35 @@ close_abandon(void *object)
 {
 	struct replica *replica = object;
 
-	(void) pthread_mutex_lock(&replica->lock);
+	shell_lock(replica);
 	threads_end(replica, replica->core.close.deadline_ns);
 	(void) replica_leave(replica->handle, replica, CS_OK);
+}
+
+/* A signal handler has interrupted the library, so it can neither take the lock nor free memory.
+ * The thread of the replica leaves the group without a handover, and then puts the handle. */
+static cs_error_t
+replica_end_later(replica_handle_t handle, replica_closed_t *closed)
+{
+	struct replica *replica;
+	void *object;
+
+	if (client_handle_get(&handles, handle, &object) != CS_OK)
+		return CS_ERR_BAD_HANDLE;
+	if (client_handle_close(&handles, handle) != CS_OK) {
+		client_handle_put(&handles, handle);
+		return CS_ERR_BAD_HANDLE;
+	}
+	replica = object;
+	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
+	__atomic_store_n(&replica->closing, true, __ATOMIC_RELAXED);
+	if (closed != NULL)
+		*closed = REPLICA_CLOSED_UNKNOWN;
+	__atomic_store_n(&replica->ending, ENDING_ASKED, __ATOMIC_RELEASE);
+	shell_wake(replica);
+	/* The thread may free the replica from here on. */
+	__atomic_store_n(&replica->ending, ENDING_RELEASED, __ATOMIC_RELEASE);
+	return CS_OK;
 }
 
 static cs_error_t
@@ -306,7 +358,8 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 	uint64_t deadline_ns;
 
 	if (replica == NULL)
-		return CS_ERR_BAD_HANDLE;
+		return corosync_replica_is_entered() ? replica_end_later(handle, closed)
+		    : CS_ERR_BAD_HANDLE;
 	if (client_handle_close(&handles, handle) != CS_OK)
 		return replica_leave(handle, replica, CS_ERR_BAD_HANDLE);
 	deadline_ns = shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
@@ -360,7 +413,7 @@ dispatch_end(struct replica *replica, cs_error_t error)
 static void
 dispatch_abandon(void *object)
 {
-	(void) pthread_mutex_lock(&((struct replica *) object)->lock);
+	shell_lock(object);
 	(void) dispatch_end(object, CS_OK);
 }
 
@@ -368,11 +421,11 @@ dispatch_abandon(void *object)
 static void
 dispatch_wait(struct replica *replica, int cancel_state)
 {
-	(void) pthread_mutex_unlock(&replica->lock);
+	shell_unlock(replica);
 	(void) cancel_state_set(cancel_state);
 	(void) poll(&(struct pollfd) { .fd = replica->fd, .events = POLLIN }, 1, -1);
 	(void) cancel_state_set(PTHREAD_CANCEL_DISABLE);
-	(void) pthread_mutex_lock(&replica->lock);
+	shell_lock(replica);
 }
 
 static cs_error_t

@@ -65,6 +65,12 @@ struct unfinished {			/* for SUSPECT_UNFINISHED_FILE */
 	bool thread_runs;
 };
 
+enum ending {				/* by a signal handler that cannot take the lock */
+	ENDING_NONE,
+	ENDING_ASKED,			/* the handler is about to wake the thread */
+	ENDING_RELEASED,		/* the thread has taken over its use of the handle */
+};
+
 struct replica {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;		/* a thread or a dispatch has ended */
@@ -74,6 +80,7 @@ struct replica {
 	bool changed_on_close;		/* except that it has lost the lead */
 	bool mute;			/* no callback begins at all */
 	bool closed, thread_runs;
+	enum ending ending;		/* atomic */
 	struct core core;
 	struct steady clock;
 
@@ -113,6 +120,13 @@ struct replica {
 uint64_t shell_now_ns(struct replica *replica);	/* with the lock */
 struct replica *shell_of(const struct core *core);
 void shell_put(struct replica *replica);
+void shell_handle_put(const struct replica *replica);
+
+/* reentry.c: threads of the program use these, so that signal handlers know where they are. */
+void shell_enter(void);
+void shell_leave(void);
+void shell_lock(struct replica *replica);
+void shell_unlock(struct replica *replica);
 
 /* These are called with the lock. */
 void shell_wait(struct replica *replica, pthread_cond_t *condition, uint64_t wait_ns);

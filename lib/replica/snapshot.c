@@ -13,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
 #include "lib/replica/shell.h"
 
 #define CHILD_IDLE_S	10
@@ -157,11 +158,11 @@ snapshot_make(struct replica *replica)
 {
 	struct offer *offer = &replica->core.offer;
 	const pid_t parent = getpid();
-	const int file = memfd_create("replica snapshot", MFD_CLOEXEC);
+	const int file = descriptor_lift(memfd_create("replica snapshot", MFD_CLOEXEC));
 	int ends[2], result;
 	bool is_child;
 
-	if (file < 0 || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) {
+	if (file < 0 || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0 || !descriptors_lift(ends)) {
 		snapshot_end(replica, file, false);
 		return;
 	}
@@ -170,14 +171,14 @@ snapshot_make(struct replica *replica)
 	private_fd_keep(&replica->making.pipe, ends[0]);
 	offer->in_callback = true;
 	shell_wake(replica);
-	(void) pthread_mutex_unlock(&replica->lock);
+	shell_unlock(replica);
 	result = replica->callbacks.snapshot(replica->context, file);
 	if (getpid() != parent) {
 		const bool written = result == 0;
 
 		_exit(write(ends[1], &written, sizeof written) < 0 ? 1 : 0);
 	}
-	(void) pthread_mutex_lock(&replica->lock);
+	shell_lock(replica);
 	offer->in_callback = false;
 	replica->core.lease.busy_ns = 0;
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */

@@ -12,6 +12,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
 #include "lib/replica/shell.h"
 #include "lib/replica/suspect.h"
 
@@ -77,8 +78,8 @@ replay_write(struct replica *replica, const struct wire_suspect *suspect)
 	uint8_t note[SUSPECT_BYTES];
 
 	if (unfinished->replay_fd < 0)
-		unfinished->replay_fd = openat(replica->crash_fd, SUSPECT_UNFINISHED_FILE,
-		    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+		unfinished->replay_fd = descriptor_lift(openat(replica->crash_fd,
+		    SUSPECT_UNFINISHED_FILE, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
 	(void) suspect_put(note, suspect);
 	if (pwrite(unfinished->replay_fd, note, sizeof note, 0) < 0)
 		replay_close(unfinished);

@@ -33,7 +33,7 @@ sam_lock(void)
 {
 	sigset_t before;
 
-	sam_signals_block(&before);
+	signals_block(&before);
 	(void) pthread_mutex_lock(&sam.lock);
 	sam.signals = before;
 }

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "lib/client/signals.h"
 #include "lib/sam/sam_private.h"
 
 #define CHECKS_PER_INTERVAL	4u
@@ -91,32 +92,22 @@ check_run(void *argument)
 	return NULL;
 }
 
-void
-sam_signals_block(sigset_t *ret_before)
-{
-	static const int fault[] = { SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP, SIGSYS };
-	sigset_t all;
-
-	(void) sigfillset(&all);
-	for (size_t i = 0; i < sizeof fault / sizeof fault[0]; i++)
-		(void) sigdelset(&all, fault[i]);
-	(void) pthread_sigmask(SIG_BLOCK, &all, ret_before);
-}
-
 int
 sam_check_begin(const struct sam *sam)
 {
+	sigset_t before;
 	int r;
 
+	signals_block(&before);		/* the program's own threads get them */
 	(void) pthread_mutex_lock(&check.lock);
 	check.sam = sam;
 	check.on = true;
 	check.round++;
-	sam_signals_block(&check.signals);	/* the program's own threads get them */
+	check.signals = before;
 	r = pthread_create(&check.thread, NULL, check_run, (void *) (uintptr_t) check.round);
-	(void) pthread_sigmask(SIG_SETMASK, &check.signals, NULL);
 	check.on = r == 0;
 	(void) pthread_mutex_unlock(&check.lock);
+	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
 	return -r;
 }
 
@@ -126,6 +117,7 @@ sam_check_end(void)
 	pthread_t thread;
 	bool was_on;
 
+	signals_defer();
 	(void) pthread_mutex_lock(&check.lock);
 	was_on = check.on;
 	thread = check.thread;
@@ -133,6 +125,7 @@ sam_check_end(void)
 	if (was_on)
 		(void) pthread_cond_broadcast(&check.changed);
 	(void) pthread_mutex_unlock(&check.lock);
+	signals_resume();
 	if (!was_on)
 		return;
 	if (pthread_equal(thread, pthread_self()) != 0)

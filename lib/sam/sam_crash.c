@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/client/descriptors.h"
 #include "lib/sam/sam_private.h"
 
 #define STACK_BYTES	65536u
@@ -72,8 +73,8 @@ static bool
 descriptors_give_back(int keep_fd)
 {
 	_Alignas(struct entry) char buffer[4096];
-	const int nothing = open("/proc/self/stat", O_PATH | O_CLOEXEC);
-	const int list = open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int nothing = descriptor_lift(open("/proc/self/stat", O_PATH | O_CLOEXEC));
+	const int list = descriptor_lift(open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 	bool released = true;
 	long len = -1;
 

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include <corosync/util/proc.h>
+#include "lib/client/descriptors.h"
 #include "lib/client/inherit.h"
 #include "lib/sam/sam_private.h"
 #include "lib/sam/sam_supervisor.h"
@@ -42,7 +43,7 @@ sam_signals_begin(struct sam_signals *signals)
 	(void) sigemptyset(&some);
 	for (size_t i = 0; i < sizeof taken / sizeof taken[0]; i++)
 		(void) sigaddset(&some, taken[i]);
-	signals->fd = signalfd(-1, &some, SFD_CLOEXEC | SFD_NONBLOCK);
+	signals->fd = descriptor_lift(signalfd(-1, &some, SFD_CLOEXEC | SFD_NONBLOCK));
 	if (signals->fd < 0)
 		return -errno;
 	(void) sigfillset(&all);

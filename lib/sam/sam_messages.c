@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include <corosync/ipc/memory.h>
+#include "lib/client/descriptors.h"
 #include "lib/sam/sam_private.h"
 
 #define ANSWER_LOOK_NS	100000000	/* between two signals to the supervisor */
@@ -24,21 +25,11 @@
 #define SYS_futex	SYS_futex_time64
 #endif
 
-/* If the program has closed its standard streams, the socket may have the number of one of them.
- * Then it gets another number, because the program may print to the stream or open it again. */
 static int
-end_init(struct sam_channel *end, int *fd_io)
+end_init(struct sam_channel *end, int fd)
 {
 	struct stat st;
-	int fd = *fd_io;
 
-	if (fd <= STDERR_FILENO) {
-		fd = fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-		if (fd < 0)
-			return -errno;
-		(void) close(*fd_io);
-		*fd_io = fd;
-	}
 	if (fstat(fd, &st) < 0)
 		return -errno;
 	*end = (struct sam_channel) { .fd = fd, .dev = st.st_dev, .ino = st.st_ino };
@@ -50,11 +41,12 @@ sam_channel_pair(struct sam_channel *ret_supervisor, struct sam_channel *ret_pro
 {
 	int fds[2], r;
 
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) < 0)
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) < 0
+	    || !descriptors_lift(fds))
 		return -errno;
-	r = end_init(ret_supervisor, &fds[0]);
+	r = end_init(ret_supervisor, fds[0]);
 	if (r == 0)
-		r = end_init(ret_process, &fds[1]);
+		r = end_init(ret_process, fds[1]);
 	if (r < 0) {
 		(void) close(fds[0]);
 		(void) close(fds[1]);
@@ -91,7 +83,7 @@ descriptor_of(struct msghdr *head)
 	if (cmsg != NULL && cmsg->cmsg_level == SOL_SOCKET && cmsg->cmsg_type == SCM_RIGHTS
 	    && cmsg->cmsg_len == CMSG_LEN(sizeof fd))
 		memcpy(&fd, CMSG_DATA(cmsg), sizeof fd);
-	return fd;
+	return descriptor_lift(fd);
 }
 
 int

@@ -146,8 +146,6 @@ int sam_data_take(struct sam_data *data, int fd, size_t size);
 
 /* --- in the process --- */
 
-/* Block all signals in this thread, except those of a fault, which cannot wait. */
-void sam_signals_block(sigset_t *ret_before);
 /* Send a health check.  Ends the process if the supervisor has ended. */
 void sam_check_send(const struct sam *sam);
 /* Begin to call sam->callback.  0 or -errno. */

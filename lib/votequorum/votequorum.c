@@ -38,7 +38,7 @@ votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callb
 
 	if (handle == NULL)
 		return CS_ERR_INVALID_PARAM;
-	votequorum = calloc(1, sizeof *votequorum);
+	votequorum = client_calloc(1, sizeof *votequorum);
 	if (votequorum == NULL)
 		return CS_ERR_NO_MEMORY;
 	if (callbacks != NULL)
@@ -111,8 +111,8 @@ event_nodes(const votequorum_callbacks_t *callbacks, uint64_t handle,
 	list = list_of(record, sizeof head, head.count, sizeof *list);
 	if (list == NULL)
 		return false;
-	callbacks->votequorum_nodelist_notify_fn(handle, head.context,
-	    (votequorum_ring_id_t) { head.ring_rep, head.ring_seq }, head.count, list);
+	CLIENT_OUTSIDE(callbacks->votequorum_nodelist_notify_fn(handle, head.context,
+	    (votequorum_ring_id_t) { head.ring_rep, head.ring_seq }, head.count, list));
 	return true;
 }
 
@@ -129,8 +129,8 @@ event_quorum(const votequorum_callbacks_t *callbacks, uint64_t handle,
 	list = list_of(record, sizeof head, head.count, sizeof *list);
 	if (list == NULL)
 		return false;
-	callbacks->votequorum_quorum_notify_fn(handle, head.context, head.quorate, head.count,
-	    list);
+	CLIENT_OUTSIDE(callbacks->votequorum_quorum_notify_fn(handle, head.context, head.quorate,
+	    head.count, list));
 	return true;
 }
 
@@ -143,7 +143,8 @@ event_expected(const votequorum_callbacks_t *callbacks, uint64_t handle,
 	if (callbacks->votequorum_expectedvotes_notify_fn == NULL || record->len != sizeof head)
 		return false;
 	memcpy(&head, record->data, sizeof head);
-	callbacks->votequorum_expectedvotes_notify_fn(handle, head.context, head.expected_votes);
+	CLIENT_OUTSIDE(callbacks->votequorum_expectedvotes_notify_fn(handle, head.context,
+	    head.expected_votes));
 	return true;
 }
 

@@ -6,6 +6,7 @@ daemon_scripts = test/daemon/test_cmap_tools.sh test/daemon/test_daemon.sh \
 	test/daemon/test_scripts.sh
 daemon_scripts += test/daemon/test_names.sh test/daemon/test_refusals.sh
 daemon_scripts += test/daemon/test_backups.sh test/daemon/test_replica_ends.sh
+daemon_scripts += test/daemon/test_habits.sh
 TESTS += $(daemon_scripts)
 EXTRA_DIST += $(daemon_scripts) test/daemon/throw.cc
 
@@ -43,3 +44,10 @@ test_daemon_test_ipc_hostile_LDADD = $(ipc_test_libs)
 test_daemon_test_ipc_memory_LDADD = $(ipc_test_libs) -ldl
 test_daemon_test_ipc_poll_LDADD = $(ipc_test_libs)
 test_daemon_test_ipc_slow_LDADD = $(ipc_test_libs)
+
+# Signal handlers and closed standard descriptors, with all libraries.
+check_PROGRAMS += test/daemon/habits
+test_daemon_habits_SOURCES = test/daemon/habits.c test/daemon/habits.h test/daemon/habits_calls.c \
+	test/daemon/habits_points.c
+test_daemon_habits_LDADD = libcfg.la libcmap.la libconfdb.la libcorosync_client.la libcpg.la \
+	libcorosync_replica.la libquorum.la libsam.la libvotequorum.la -ldl -lpthread

@@ -162,7 +162,8 @@ EXTRA_DIST += test/unit/test_votequorum_released.sh test/unit/votequorum_release
 
 # The libraries.  A test with sources of a library contains the functions that these call.
 test_unit_test_confdb_names_LDADD = lib/confdb/confdb_names.lo $(CHECK_LIBS) -lpthread
-test_unit_test_libcpg_parts_LDADD = lib/cpg/cpg_dispatch.lo lib/client/dispatch.lo $(CHECK_LIBS)
+test_unit_test_libcpg_parts_LDADD = lib/cpg/cpg_dispatch.lo lib/client/dispatch.lo \
+	lib/client/signals.lo $(CHECK_LIBS) -lpthread
 test_unit_test_ring_LDADD = $(CHECK_LIBS) -lpthread
 test_unit_test_sam_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
 test_unit_test_sam_daemon_LDADD = lib/sam/sam_daemon.lo lib/sam/sam_ping.lo $(CHECK_LIBS)

@@ -219,6 +219,61 @@ client_fork_count(void)
 	return 0;
 }
 
+/* --- lib/client/signals.h: no signals, and all processes share one real thread ---------------- */
+
+void
+signals_defer(void)
+{
+}
+
+void
+signals_resume(void)
+{
+}
+
+void *
+client_malloc(size_t size)
+{
+	return malloc(size);
+}
+
+void *
+client_calloc(size_t count, size_t size)
+{
+	return calloc(count, size);
+}
+
+void *
+client_realloc(void *memory, size_t size)
+{
+	return realloc(memory, size);
+}
+
+void
+client_free(void *memory)
+{
+	free(memory);
+}
+
+bool
+client_enter(const void *object)
+{
+	(void) object;
+	return true;
+}
+
+void
+client_leave(const void *object)
+{
+	(void) object;
+}
+
+const void *
+client_leave_last(void)
+{
+	return NULL;
+}
+
 /* --- lib/client/client.h --------------------------------------------------------------------- */
 
 /* The library's `struct client` is a link here.  In this file `struct client` means the process. */
