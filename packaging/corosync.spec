@@ -96,7 +96,9 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{?systemd_post:%{systemd_post corosync.service}}
 
 %posttrans
-%{_datadir}/corosync/stale-programs || :
+# No scriptlet restarts the daemon.  The check warns if the administrator's restart would fail.
+[ ! -d /run/systemd/system ] || systemctl daemon-reload || :
+%{_datadir}/corosync/restart-check && %{_datadir}/corosync/stale-programs || :
 
 %preun
 %{?systemd_preun:%{systemd_preun corosync.service}}

@@ -2,7 +2,7 @@
 # "make deb" makes Debian packages in deb/ of the build directory, which apt can use as a repository.
 EXTRA_DIST += debian/changelog debian/control debian/copyright debian/rules debian/source/format \
 	debian/corosync.conf debian/corosync.dirs debian/corosync.init debian/corosync.install \
-	debian/corosync.postinst debian/corosync.postrm \
+	debian/corosync.postinst debian/corosync.postrm debian/corosync.prerm \
 	debian/corosync-doc.examples debian/corosync-doc.install debian/corosync-vqsim.install
 deb_libraries = libcfg7 libcmap4 libconfdb4 libcorosync-client1 libcorosync-common4 libcpg4 \
 	libcorosync-replica1 libquorum5 libsam4 libvotequorum8
@@ -13,7 +13,7 @@ EXTRA_DIST += debian/libcfg-dev.install debian/libcmap-dev.install debian/libcon
 	debian/libcpg-dev.install debian/libquorum-dev.install debian/libsam-dev.install \
 	debian/libcorosync-replica-dev.install debian/libvotequorum-dev.install
 
-dist_pkgdata_SCRIPTS = packaging/stale-programs
+dist_pkgdata_SCRIPTS = packaging/restart-check packaging/stale-programs
 
 # For a build of your own that others upgrade to, say, DEB_VERSION=3.99+0.6.0-1+mine1.
 DEB_VERSION =
@@ -63,6 +63,9 @@ packages-clean:
 TESTS += test/unit/test_from_distribution.sh
 EXTRA_DIST += test/unit/test_from_distribution.sh
 
+TESTS += test/unit/test_package_scripts.py
+EXTRA_DIST += test/unit/test_package_scripts.py
+
 TESTS += test/unit/test_long.sh
 EXTRA_DIST += test/unit/test_long.sh test/long.skips
 
@@ -70,11 +73,13 @@ EXTRA_DIST += test/unit/test_long.sh test/long.skips
 EXTRA_DIST += test/package/install.test test/package/packages.test test/package/tree.bash \
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \
 	test/systemd/systemd.test test/cluster/conversion.test test/package/release \
-	test/package/upgrade.test test/package/rpm.test test/package/in-suite
+	test/package/upgrade.test test/package/rpm.test test/package/in-suite \
+	test/package/refused.test
 .PHONY: check-archive check-packages check-systemd
 check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/packages.test deb
 	$(srcdir)/test/package/upgrade.test deb
+	$(srcdir)/test/package/refused.test deb
 	srcdir=$(srcdir) $(srcdir)/test/cluster/conversion.test
 check-archive: dist
 	$(srcdir)/test/package/install.test $(distdir).tar.gz $(srcdir)
