@@ -91,6 +91,18 @@ timer_start(void)
 	(void) timer_settime(timer, 0, &time, NULL);
 }
 
+/* Handlers free memory, if only through exit().  replica_overview(3) does not allow that. */
+static void
+allocator_use(void)
+{
+	static void *volatile memory;
+
+	if (run.activity->library == REPLICA)
+		return;
+	memory = malloc(1);
+	free(memory);
+}
+
 /* A signal can come between the start of a callback and its first statement.  A dispatch in the
  * handler would then seem to overtake that callback, so only handlers at points dispatch. */
 static void
@@ -101,6 +113,7 @@ on_signal(int number)
 	(void) number;
 	handler_runs = true;
 	report->interruptions++;
+	allocator_use();
 	if (run.handler == USE_AND_RETURN)
 		handles_use(run.activity, /* dispatches= */ run.trigger == POINT);
 	else if (run.handler != EXIT_CLOSES)
@@ -111,19 +124,6 @@ on_signal(int number)
 		timer_start();
 	handler_runs = false;
 	errno = error;
-}
-
-/* Programs free memory when they exit.  replica_overview(3) does not allow that in a handler. */
-static void
-on_program_exit(void)
-{
-	static void *volatile memory;
-
-	handles_close();
-	if (run.activity->library == REPLICA)
-		return;
-	memory = malloc(1);
-	free(memory);
 }
 
 /* A thread of a library may be about to move a new descriptor. */
@@ -169,7 +169,7 @@ program_run(void)
 		run.activity->round();
 	point_count = points_end();
 	standard_descriptors_check();
-	(void) atexit(on_program_exit);
+	(void) atexit(handles_close);
 	(void) signal(SIGTERM, on_signal);
 	trigger_start(point_count);
 	while (report->interruptions < wanted) {
