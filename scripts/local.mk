@@ -2,7 +2,10 @@
 # The checks of the source tree.
 TESTS += scripts/tidy scripts/lint
 EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h \
-	scripts/lint.accepted-newer scripts/lint.exempt .eslintrc.json .flake8 .shellcheckrc
+	scripts/lint.accepted-newer scripts/lint.exempt .eslintrc.json .flake8 .shellcheckrc \
+	scripts/sources scripts/unconfigured .gitignore
+TESTS += test/unit/test_in_tree.sh
+EXTRA_DIST += test/unit/test_in_tree.sh
 
 .PHONY: tidy
 tidy:

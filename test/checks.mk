@@ -81,8 +81,9 @@ asan_unit_parts = corosync lastword $(addprefix corosync-,cfgtool cmapctl cpgtoo
 .PHONY: check-asan check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
 # libtool starts faster with a small shell.
 asan-build-unit:
+	source=$$($(srcdir)/scripts/unconfigured asan/source) || exit; \
 	test -e asan/config.status || { mkdir -p asan && cd asan && CONFIG_SHELL=/bin/sh \
-	    $(abs_top_srcdir)/configure --enable-silent-rules CFLAGS='$(asan_flags)' \
+	    "$$source/configure" --enable-silent-rules CFLAGS='$(asan_flags)' \
 	    LDFLAGS='-fsanitize=address,undefined' >configure.log; }
 	cd asan && $(MAKE) $(quick_libtool) $(asan_unit_parts)
 asan-build: asan-build-unit

@@ -29,7 +29,7 @@ compile()
 }
 
 cd "$top" || exit 99
-for header in $(find exec lib include test examples -name '*.h' | sort); do
+for header in $(scripts/sources | grep -E '^(exec|lib|include|test|examples)/.*[.]h$'); do
 	compile "$cc -D_GNU_SOURCE -std=gnu11 -Wall -Wextra -Wno-unused-function" header.c "$header"
 done
 # A gap in what a client shares with the daemon would have another size in a 32-bit client.
