@@ -30,11 +30,15 @@
  * is_active() is false, an engine with sync_process() must therefore not multicast what these
  * functions want to tell the others.  room() is called after the activation.
  *
- * Editions.  Engines of edition 1 set `.abi = CS_ENGINE_ABI`, and end with the member `room`.  An
- * engine that uses a later member sets `.abi = CS_ENGINE_ABI_2, .size = sizeof (struct cs_engine)`.
- * The members of struct cs_host_ops behind conn_is_closing exist in daemons of edition 2 only; an
- * older daemon does not load an engine of edition 2.  Editions 3 to 6 have the same descriptor,
- * and more members in struct cs_host_ops.
+ * Versions.  This header calls the versions of the interface editions, and marks the members that
+ * each has added.  A new engine, in this tree or outside it, declares the newest edition whose
+ * members or behaviour it uses:
+ *
+ *   .abi = CS_ENGINE_ABI_3, .size = sizeof (struct cs_engine)
+ *
+ * A daemon loads all editions up to its own, and refuses later ones.  So a higher number needlessly
+ * excludes older daemons, and with a lower one the engine may call a function that they lack.  An
+ * engine that uses no marked member sets `.abi = CS_ENGINE_ABI`, and needs no `size`.
  */
 #ifndef COROSYNC_ENGINE_ENGINE_H
 #define COROSYNC_ENGINE_ENGINE_H
@@ -425,7 +429,7 @@ cs_host_ops(const struct cs_host *host)
 #define CS_ENGINE_IN_PLACE	8u
 
 struct cs_engine {
-	uint32_t abi;			/* CS_ENGINE_ABI, or a later one */
+	uint32_t abi;			/* the edition; see "Versions" above */
 	uint16_t service_id;		/* cmap 0, cfg 1, cpg 2, quorum 3, pload 4, votequorum 5;
 					 * 0x8000 to 0xfffe are free for engines of others */
 	uint16_t version;		/* of its messages; carried in the sync barrier */
