@@ -447,6 +447,7 @@ void convoy_send(struct totem *t, const struct ring *ring);
 /* outdated.c: nodes with an older configuration */
 bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
 void outdated_installed(struct totem *t);
+bool outdated_may_block(const struct totem *t, uint32_t outsider);
 bool outdated_needs_probe(const struct totem *t, uint32_t slot);
 void outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
 /* Returns whether the sender keeps this node out. */

@@ -33,6 +33,7 @@ static const struct mode {
 	MODE("SIM_TIE", "yes", 25, 0),
 	MODE("SIM_PATIENCE", "yes", 25, 0),
 	MODE("SIM_MISSED", "yes", 0, MODE_HICCUPS | MODE_ONE_WAY | MODE_PATIENCE),
+	MODE("SIM_MISSED", "added", 0, MODE_HICCUPS | MODE_ONE_WAY | MODE_PATIENCE),
 #undef MODE
 };
 

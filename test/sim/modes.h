@@ -25,9 +25,11 @@ enum sim_mode {
 	MODE_TIE = 4096,
 	MODE_PATIENCE = 8192,	/* Programs ask for patience (cpg/patience.c). */
 	MODE_MISSED = 16384,	/* Nodes miss changes of the file (cpg/everyday_missed.c). */
+	MODE_ADDED = 32768,	/* Nodes with unequal votes miss the addition of others. */
 };
 
-#define MODE_COUNT	15u
+#define MODE_COUNT	16u
+#define MODES_MISSED	(MODE_MISSED | MODE_ADDED)
 #define MODES_ANY_RUN	(MODE_NAMES | MODE_LARGE | MODE_HEALTH)
 #define MODES_OWN_RUN	(MODE_LINKS_ONLY | MODE_LASTING | MODE_STORM)
 #define MODES_EVERYDAY	(MODE_HICCUPS | MODE_LOSS | MODE_ONE_WAY | MODE_TIE | MODE_PATIENCE)

@@ -101,6 +101,20 @@ merge_candidates(struct totem *t)
 	return set;
 }
 
+/* The members of an idle ring exchange neither BEACONs nor probes.  A member with an older list
+ * needs our BEACON to learn that it lacks a node.  The probes show which members are current, and
+ * carry the refusal. */
+static void
+members_ask(struct totem *t)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!nodebits_has(&t->ours->set, slot) || !outdated_needs_probe(t, slot))
+			continue;
+		merge_beacon_to(t, slot);
+		detector_ask(t, slot);
+	}
+}
+
 void
 merge_consider(struct totem *t, uint32_t slot)
 {
@@ -113,6 +127,8 @@ merge_consider(struct totem *t, uint32_t slot)
 		detector_ask(t, slot);
 	if (!nodebits_has(&row->hears, SELF) || !nodebits_has(&row->mutual, SELF))
 		merge_beacon_to(t, slot);	/* tells the node that we hear it */
+	if (outdated_may_block(t, slot))
+		members_ask(t);
 	if (peer_mutual(t, slot))
 		stall_on_knock(t, slot);
 	else if (answers_stay_lossy(&t->routing, &t->peer[slot].paths.answers)

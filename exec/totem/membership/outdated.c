@@ -100,31 +100,65 @@ refuses(const struct totem *t, uint32_t slot)
 	    && peer->version < ring_version(t) && peer->weight <= weight(t) && !belongs(t, peer);
 }
 
-/* Whether most nodes of our list run with our version or a newer one. */
+/* Whether these nodes have most votes of our list, or half of them and the tie breaker. */
+static bool
+has_most_votes(const struct totem *t, struct nodebits set, uint32_t tie_node)
+{
+	uint64_t listed_votes = 0, votes = 0;
+	bool breaks_tie = false;
+
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++) {
+		const struct peer *peer = &t->peer[slot];
+
+		if (!peer->configured)
+			continue;
+		listed_votes += peer->votes;
+		if (!nodebits_has(&set, slot))
+			continue;
+		votes += peer->votes;
+		breaks_tie |= peer->node_id == tie_node;
+	}
+	return 2 * votes > listed_votes || (2 * votes == listed_votes && breaks_tie);
+}
+
+static bool
+ring_lacks_votes(const struct totem *t)
+{
+	return !has_most_votes(t, t->ours->set, t->stall.tie_node);
+}
+
+/* Whether the nodes that run with our version or a newer one have enough votes for quorum.  A half
+ * is no gain for a ring that may win a tie itself, for example by claiming a witness. */
 static bool
 most_are_current(const struct totem *t)
 {
-	size_t listed = 0, current = 0;
+	struct nodebits current = { { 0, 0 } };
 
-	for (size_t i = 0; i < t->peer_count; i++) {
-		const struct peer *peer = &t->peer[i];
-		const bool runs = i == SELF || is_known(t, peer, KNOWN_NS);
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++) {
+		const struct peer *peer = &t->peer[slot];
+		const bool runs = slot == SELF || is_known(t, peer, KNOWN_NS);
 
-		listed += peer->configured;
-		current += peer->configured && runs && peer->version >= t->peer[SELF].version;
+		if (runs && peer->version >= t->peer[SELF].version)
+			nodebits_add(&current, slot);
 	}
-	return 2 * current > listed;
+	return has_most_votes(t, current, ring_lacks_votes(t) ? t->stall.tie_node : 0);
+}
+
+static bool
+has_older_list(const struct totem *t, const struct peer *peer)
+{
+	const bool is_older = was_mate(peer) && peer->version < t->peer[SELF].version;
+
+	return is_older && peer->list_hash != list_hash(t);
 }
 
 /* An accepted node keeps out those that its list lacks.  It must not prevent their majority. */
 static bool
 blocks_majority(const struct totem *t, const struct peer *peer)
 {
-	const bool is_older = was_mate(peer) && peer->version < t->peer[SELF].version;
-
-	if (t->quorum != TOTEM_INQUORATE || !is_older || peer->knows_our_peers)
+	if (t->quorum != TOTEM_INQUORATE || peer->knows_our_peers)
 		return false;
-	return peer->list_hash != list_hash(t) && most_are_current(t);
+	return has_older_list(t, peer) && most_are_current(t);
 }
 
 /* Our ring may have grown since the sender weighed it.  The release f4ec21d5 also refuses former
@@ -245,7 +279,7 @@ totem_strict_start_set(struct totem *t)
 
 /* --- probes and rings --- */
 
-/* A node outside our ring has sent its status. */
+/* Whether we should ask for that node's version again, before it ceases to count. */
 bool
 outdated_needs_probe(const struct totem *t, uint32_t slot)
 {
@@ -253,6 +287,22 @@ outdated_needs_probe(const struct totem *t, uint32_t slot)
 
 	return t->peer[SELF].version != 0 && !is_known(t, peer, KNOWN_NS / 4)
 	    && t->now_ns >= peer->asked_ns + paced_ns(t, RATE_LIMIT_NS);
+}
+
+/* Whether a member with an older list may keep out this node, which our ring needs for quorum. */
+bool
+outdated_may_block(const struct totem *t, uint32_t outsider)
+{
+	if (t->quorum != TOTEM_INQUORATE || t->peer[outsider].version < t->peer[SELF].version)
+		return false;
+	for (size_t i = 0; i < t->ours->member_count; i++) {
+		const uint32_t member = t->ours->slot[i];
+		const bool is_mutual = nodebits_has(&t->peer[outsider].row.mutual, member);
+
+		if (!is_mutual && has_older_list(t, &t->peer[member]))
+			return ring_lacks_votes(t);
+	}
+	return false;
 }
 
 void

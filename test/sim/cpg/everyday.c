@@ -527,6 +527,10 @@ day_run(struct sim *sim)
 		missed_run(sim);
 		return;
 	}
+	if ((sim->modes & MODE_ADDED) != 0) {
+		added_run(sim);
+		return;
+	}
 	for (uint64_t s = 0; s < sim->options.seconds && sim->check.failed == 0;) {
 		const uint64_t kind = prng_below(prng, EVENT_KINDS);
 

@@ -46,6 +46,8 @@ struct day_seen {			/* by the programs of the daemon that runs */
 	bool had_company;		/* An event has named another member. */
 	uint32_t newest_file;		/* that such a member has used then */
 	uint32_t members;		/* of the last event */
+	uint32_t quorate_members;	/* of the last event with quorum */
+	bool gave_way;			/* Since then, an inquorate member has refused it. */
 	uint64_t ring_seq;		/* of the last event */
 	uint64_t asked_ns, info_ns;	/* since when these two calls wait; 0: they do not */
 	uint64_t sent_ns[DAY_NODES_MAX];	/* when the last message from each host was sent */
@@ -76,6 +78,8 @@ struct day_node {
 	uint32_t witness_ms;		/* With witness_cut, requests succeed after this time. */
 	bool device_known;		/* The device of this daemon has reached the witness. */
 	bool device_waits;		/* for its heuristics or for the witness */
+	uint32_t blocked_reach;		/* These hosts could have quorum, but none has it, */
+	uint64_t blocked_ns;		/* since then. */
 	struct day_seat seat;
 	struct day_seen seen;
 };
@@ -145,10 +149,13 @@ void play_out(struct sim *sim);
 
 /* everyday_missed.c */
 void missed_run(struct sim *sim);
+void added_run(struct sim *sim);
 
 /* outdated.c */
 /* Whether unlike files excuse this host, which reaches those, from joining a quorum. */
 bool refusals_excuse(struct sim *sim, uint32_t host, uint32_t reach);
+/* Call it with each look.  `has_tie`: the first host surely is the tie breaker. */
+void refusals_look(struct sim *sim, uint32_t host, uint32_t reach, bool has_tie);
 void refusals_force(struct client *client);	/* in a program */
 
 /* everyday_acts.c */

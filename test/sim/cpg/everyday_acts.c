@@ -262,7 +262,7 @@ void
 day_play(struct sim *sim)
 {
 	const struct plan *plan = sim->options.plan;
-	const bool repeats_reloads = (sim->modes & MODE_MISSED) == 0;
+	const bool repeats_reloads = (sim->modes & MODES_MISSED) == 0;
 	uint64_t late_ns = 0;	/* A repeated reload delays all later acts. */
 
 	play_start(sim);

@@ -114,7 +114,7 @@ token_choose(struct sim *sim)
 {
 	const uint64_t lot = prng_below(&sim->chance, 40);
 
-	if ((sim->modes & MODE_MISSED) != 0)
+	if ((sim->modes & MODES_MISSED) != 0)
 		return lot < 4 ? 0 : 1000;
 	return lot == 0 ? 30000 : lot < 4 ? 10000
 	    : lot < ((sim->modes & MODE_PATIENCE) != 0 ? 36 : 20) ? 0 : 1000;
@@ -162,6 +162,18 @@ settings_choose(struct sim *sim, struct plan *plan)
 	w->token_ms = token_choose(sim);
 }
 
+/* Only nodes with versions refuse each other.  A device would need equal votes. */
+static void
+added_settings_choose(struct sim *sim, struct plan *plan)
+{
+	const uint64_t votes_max = dice(&sim->chance, 1, 5);
+
+	plan->world.config_version = 1;
+	plan->world.token_ms = 1000;
+	EACH_HOST(i, day_of(sim)->all)
+		plan->host[i].votes = dice(&sim->chance, 1, votes_max);
+}
+
 static void
 settings_take(struct sim *sim, const struct plan *plan)
 {
@@ -200,7 +212,10 @@ day_files_init(struct sim *sim)
 		return;
 	}
 	plan_init(&unkept, sim->node_count);
-	settings_choose(sim, chosen);
+	if ((sim->modes & MODE_ADDED) != 0)
+		added_settings_choose(sim, chosen);
+	else
+		settings_choose(sim, chosen);
 	settings_take(sim, chosen);
 	plan_done(&unkept);
 }

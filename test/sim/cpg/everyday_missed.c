@@ -4,6 +4,9 @@
  * Chooses the histories of SIM_MISSED.  In each event some nodes are off or cut off while the
  * others load a new file.  They return with the old one, and further faults and commands follow.
  * At last the administrator gives all nodes the new file.
+ *
+ * With SIM_MISSED=added the votes are unequal, and the absent nodes miss the addition of one or two
+ * nodes.  They rejoin while those are off, so both groups later compete for the other members.
  */
 #include "test/sim/cpg/everyday.h"
 
@@ -12,7 +15,7 @@
 
 struct change {
 	uint32_t absent;		/* the hosts that miss it */
-	uint32_t added, deleted;	/* each is one host or none */
+	uint32_t added, deleted;	/* sets of hosts */
 	uint32_t voter, votes;		/* This host gets so many votes; 0: all keep theirs. */
 };
 
@@ -263,6 +266,92 @@ missed_run(struct sim *sim)
 		file_load(sim, day->listed);
 		settle(sim);
 	}
+	if (sim->check.failed == 0)
+		order(sim, ACT_DAY_END, 0, 0);
+}
+
+/* --- SIM_MISSED=added --- */
+
+/* Deletes up to two hosts, which the event then adds again. */
+static void
+list_shorten(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	uint64_t left = dice(&sim->chance, 1, 2);
+
+	for (uint32_t tries = 0; tries < TRIES_MAX && left > 0; tries++) {
+		const struct change change = { .deleted = 1u << one_of(sim, day->listed & ~1u) };
+
+		if (__builtin_popcount(day->listed) <= 2 || !keeps_quorum(day, &change))
+			continue;
+		change_make(sim, &change);
+		left--;
+	}
+}
+
+static struct change
+addition_draw(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	struct change change = { .added = day->all & ~day->listed };
+
+	for (uint32_t tries = 0; tries < TRIES_MAX; tries++) {
+		change.absent = some_of(sim, day->listed & ~1u);
+		if (keeps_quorum(day, &change))
+			return change;
+	}
+	change.absent = 0;
+	return change;
+}
+
+/* Outlasts the limit of refusals_look(). */
+static void
+rivals_settle(struct sim *sim)
+{
+	settle(sim);
+	play_for(sim, DAY_REPAIR_NS);
+}
+
+/* Each round takes some hosts away, and brings some back.  Hosts with the older file are only cut
+ * off, because they would be refused after a restart. */
+static void
+rivals_play(struct sim *sim, const struct change *change)
+{
+	const struct day *day = day_of(sim);
+	struct prng *prng = &sim->chance;
+
+	for (uint64_t left = dice(prng, 1, 3); left > 0; left--) {
+		const uint32_t lost = some_of(sim, day->listed & ~change->added);
+		const uint32_t ended = dice_ppm(prng, 500000) ? lost & ~change->absent : 0;
+
+		absence_end(sim, dice_scaled(prng, MS_NS, 6 * SEC_NS), change->added);
+		end_later(sim, 0, ended);
+		later(sim, 0, ACT_DAY_ISOLATE, lost & ~ended, 0);
+		rivals_settle(sim);
+		absence_end(sim, 0, some_of(sim, lost));
+		rivals_settle(sim);
+	}
+}
+
+void
+added_run(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	struct change change;
+
+	list_shorten(sim);
+	change = addition_draw(sim);
+	change_make(sim, &change);
+	settle(sim);
+	end_later(sim, 0, change.added);
+	settle(sim);
+	absence_end(sim, 0, change.absent);
+	settle(sim);
+	rivals_play(sim, &change);
+	file_copy(sim, day->listed);
+	absence_end(sim, 0, day->listed);
+	file_load(sim, day->listed);
+	settle(sim);
 	if (sim->check.failed == 0)
 		order(sim, ACT_DAY_END, 0, 0);
 }

@@ -68,6 +68,10 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	seen->was_quorate |= seen->quorate;
 	seen->had_company |= count > 1;
 	seen->members = day_hosts(client->sim, members, count);
+	if (seen->quorate) {
+		seen->quorate_members = seen->members;
+		seen->gave_way = false;
+	}
 	EACH_HOST(i, seen->members)
 		seen->newest_file = MAX(seen->newest_file, cpg_node_of(client->sim, i)->file_used);
 	record_note(client->sim, "%u is told: %s with the hosts %x", client->host + 1,

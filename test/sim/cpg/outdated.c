@@ -26,6 +26,12 @@ refusal_note(const struct host *host, uint32_t node_id, const struct wire_probe 
 	struct refusals *refusals = &node->refusals;
 
 	refusals->last_ns = node->sim->now_ns;
+	if (probe->weight < WEIGHT_QUORATE && day_of(node->sim) != NULL) {
+		struct day_seen *seen = &day_of(node->sim)->node[host->index].seen;
+		const uint32_t sender = network_find(node->sim, node_id)->index;
+
+		seen->gave_way |= (seen->members >> sender & 1) != 0;
+	}
 	if (probe->weight < WEIGHT_QUORATE || probe->newer_version < refusals->version)
 		return;
 	if (probe->newer_version > refusals->version)
@@ -166,7 +172,76 @@ refusals_excuse(struct sim *sim, uint32_t host, uint32_t reach)
 
 	if (node->refusals.version != 0 && !has_newer(node, reach))
 		return EXCUSED("progress: an outdated node does not count");
-	return (sim->modes & MODE_MISSED) != 0 && lists_excuse(sim, host, reach);
+	return (sim->modes & MODES_MISSED) != 0 && lists_excuse(sim, host, reach);
+}
+
+static bool
+holds(const struct day *day, uint32_t hosts, bool has_tie)
+{
+	const bool wins_tie = has_tie && (hosts & 1) != 0 && day_is_tie(day, hosts);
+
+	return wins_tie || day_holds(day, hosts, /* device= */ false);
+}
+
+/* Returns the hosts within this reach that remain of this host's last quorate ring. */
+static uint32_t
+remaining_find(struct sim *sim, uint32_t host, uint32_t reach)
+{
+	const struct day *day = day_of(sim);
+	const uint32_t last_ring = day->node[host].seen.quorate_members;
+	uint32_t remaining = 0;
+
+	EACH_HOST(i, reach & last_ring) {
+		const bool is_outdated = cpg_node_of(sim, i)->refusals.version != 0;
+
+		if (day->node[i].seen.quorate_members == last_ring && !is_outdated)
+			remaining |= 1u << i;
+	}
+	return remaining;
+}
+
+/* Returns hosts within this reach that ought to have quorum while no host has it, or else 0.  They
+ * use the newest file, or a refusal has split their ring in vain. */
+static uint32_t
+blocked_find(struct sim *sim, uint32_t host, uint32_t reach, bool has_tie)
+{
+	const struct day *day = day_of(sim);
+	const uint32_t current = reach & day->listed & ~day_hosts_behind(sim);
+	const uint32_t remaining = remaining_find(sim, host, reach);
+
+	EACH_HOST(i, reach) {
+		if (day->node[i].seen.quorate)
+			return 0;
+	}
+	if (holds(day, current, has_tie))
+		return current;
+	if (!holds(day, remaining, has_tie))
+		return 0;
+	if (day->node[host].seen.gave_way)
+		return remaining;
+	(void) EXCUSED("progress: an older list cannot rejoin a ring with added nodes");
+	return 0;
+}
+
+/* If the lists differ, not all nodes fit into one ring, and refusals_excuse() lets either ring win.
+ * This checks that one of them has quorum after all leases and refusals have ended. */
+void
+refusals_look(struct sim *sim, uint32_t host, uint32_t reach, bool has_tie)
+{
+	struct day_node *node = &day_of(sim)->node[host];
+	const uint64_t limit_ns = file_of(sim, host)->tolerance_ns + REFUSAL_NS + DAY_REPAIR_NS;
+	uint32_t blocked;
+
+	if ((sim->modes & MODE_ADDED) == 0)
+		return;
+	blocked = blocked_find(sim, host, reach, has_tie);
+	if (blocked == 0 || reach != node->blocked_reach)
+		node->blocked_ns = sim->now_ns;
+	node->blocked_reach = reach;
+	CHECKED("progress: unlike lists block no majority");
+	if (sim->now_ns > node->blocked_ns + limit_ns)
+		judge_fail(sim, C17_PROGRESS, "no ring has quorum, although the hosts %" PRIx32
+		    " could have it since %" PRIu64 " ms", blocked, node->blocked_ns / MS_NS);
 }
 
 /* The command gives quorum, or fails because of refusals.  No fault may follow it at once. */

@@ -390,10 +390,11 @@ member_look(struct sim *sim, uint32_t host)
 		newer |= (uint32_t) (file_of(sim, k)->version > file_of(sim, host)->version) << k;
 	if (newer != 0 && day_may_hold(day, newer, /* device= */ true))
 		m->outdated_ns = larger(m->outdated_ns, sim->now_ns + REFUSAL_NS);
+	refusals_look(sim, host, m->reach, day->progress->has_tie);
 	if (refusals_excuse(sim, host, m->reach))
 		m->outdated_ns = larger(m->outdated_ns, sim->now_ns + REFUSAL_NS);
 	/* Safety: a silent node that returns and is kept out may still have its lease. */
-	EACH_HOST(k, (sim->modes & MODE_MISSED) != 0 ? holders_of(sim, host) & m->reach : 0) {
+	EACH_HOST(k, (sim->modes & MODES_MISSED) != 0 ? holders_of(sim, host) & m->reach : 0) {
 		const bool starts_outdated = !day->node[k].seen.had_company
 		    && file_of(sim, k)->version < file_of(sim, host)->version;
 
