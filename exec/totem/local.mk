@@ -33,6 +33,7 @@ libtotem_la_SOURCES += exec/totem/state.h
 libtotem_la_SOURCES += exec/totem/store.c
 libtotem_la_SOURCES += exec/totem/store.h
 libtotem_la_SOURCES += exec/totem/totem.c
+libtotem_la_SOURCES += exec/totem/timing.h
 libtotem_la_SOURCES += exec/totem/totem.h
 libtotem_la_SOURCES += exec/totem/window.c
 libtotem_la_SOURCES += exec/totem/bypass/bypass.h

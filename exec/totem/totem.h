@@ -22,6 +22,7 @@
 #include <stdint.h>
 
 #include "exec/totem/limits.h"
+#include "exec/totem/timing.h"
 
 struct totem;
 
@@ -97,28 +98,6 @@ enum totem_guarantee {
 enum totem_queue {
 	TOTEM_QUEUE_SYNC,
 	TOTEM_QUEUE_APP,
-};
-
-/* Times are nanoseconds.  Zero means the default of totem_timing_default(). */
-struct totem_timing {
-	uint64_t token_ns;	/* last resort: the ring breaks after so long without a token */
-	/* longest time until a token that was passed on is sent again */
-	uint64_t token_retransmit_ns;
-	uint64_t hold_ns;		/* how long the token of an idle ring rests */
-	uint64_t join_ns;		/* GATHER: time between two JOINs */
-	uint64_t consensus_ns;		/* the setting `consensus`; the ring does not use it */
-	uint64_t merge_ns;		/* time between two searches for nodes outside our ring */
-	uint64_t heartbeat_ns;		/* each member is confirmed at least so often */
-	uint64_t silence_ns;		/* a member that was silent for so long is suspected */
-	uint64_t long_silence_ns;	/* the same while silences are announced; 0: no longer */
-	uint64_t probe_ns;		/* time between two probes of a suspect */
-	uint32_t probe_count;		/* after so many unanswered probes a suspect is given up */
-	/* rotations without a change before the token rests; at least 2 */
-	uint32_t idle_rotations;
-	/* rotations without progress of a member before it is given up */
-	uint32_t fail_recv_rotations;
-	bool ignores_closed_port;	/* it excludes no member sooner than silence does */
-	bool announced;			/* silences are expected now, and count in no statistics */
 };
 
 /* The promises of this node to the holders of leases (lease.c). */
@@ -394,16 +373,8 @@ struct totem_output {
 	uint64_t value;
 };
 
-/* Returns the default timing for a node list of that size.  The token timeout is 3000 ms, and 650
- * ms more for each node above two. */
-struct totem_timing totem_timing_default(size_t node_count);
-/* Returns the default time between heartbeats when members are suspected after `silence_ns`.
- * Several heartbeats fit into that time, since some may be lost or late. */
-uint64_t totem_heartbeat_default(uint64_t silence_ns);
 /* The frames that all members may send in one rotation when the configuration does not say it. */
 uint32_t totem_window_default(uint32_t frame_bytes_max);
-/* Returns the time from the last confirmation of a member until it is given up. */
-uint64_t totem_verdict_ns(const struct totem_timing *timing);
 uint64_t totem_cluster_hash(const char *name);
 
 /* Returns 0, -EINVAL (wrong configuration) or -ENOMEM. The configuration is copied.  Equal seeds
