@@ -463,6 +463,8 @@ bool totem_output(struct totem *totem, struct totem_output *ret_output);
  * -EINVAL. */
 int totem_reconfigure(struct totem *totem, uint64_t now_ns, const struct totem_timing *timing,
     const uint32_t *peers, size_t peer_count);
+/* Changes `window_frames_max` of the configuration while the node runs. */
+void totem_window_set(struct totem *totem, uint32_t frames_max);
 
 /* Links were opened, closed or changed.  May be called while the outputs are taken. */
 void totem_links_set(struct totem *totem, uint64_t now_ns, const struct totem_links *links);

@@ -58,6 +58,14 @@ rotation_frames(const struct totem *t, const struct ring *ring)
 	    ring->window / 4);
 }
 
+/* The limit bounds only what this node sends at its next visit, and never the size of a store.
+ * Members may therefore have different limits, and change them at any time. */
+void
+totem_window_set(struct totem *t, uint32_t frames_max)
+{
+	t->config.window_frames_max = frames_max;
+}
+
 void
 window_reset(struct totem *t)
 {
