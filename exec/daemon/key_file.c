@@ -40,6 +40,8 @@ others_may(int fd, const struct stat *status, mode_t right)
 	    && (status->st_gid != 0 || fgetxattr(fd, "system.posix_acl_access", NULL, 0) > 0));
 }
 
+/* A key that others can read or write gives only a warning.  Corosync 3 runs with such a file, and
+ * a refusal would stop the cluster without making the key secret again. */
 static int
 status_check(int fd, const char *path, const struct stat *status, char why[KEY_FILE_WHY_MAX])
 {
@@ -54,21 +56,21 @@ status_check(int fd, const char *path, const struct stat *status, char why[KEY_F
 	if (status->st_uid != 0 && status->st_uid != geteuid()) {
 		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s belongs to another "
 		    "user; this command mends it: chown root %.255s", path, shell_word(path, word));
-		return -EPERM;
+		return 0;
 	}
 	if (!writable && !others_may(fd, status, S_IROTH))
 		return 0;
 	(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can %s the key file %.255s; this "
 	    "command mends it: chmod 400 %.255s", writable ? "write" : "read", path,
 	    shell_word(path, word));
-	return writable ? -EPERM : 0;
+	return 0;
 }
 
+/* Like Corosync 3, this reads only the beginning of a long file. */
 static int
 content_read(int fd, const char *path, uint8_t *key, char why[KEY_FILE_WHY_MAX])
 {
 	char word[PATH_MAX];
-	uint8_t more;
 	size_t len = 0;
 	ssize_t got = 1;
 
@@ -77,8 +79,6 @@ content_read(int fd, const char *path, uint8_t *key, char why[KEY_FILE_WHY_MAX])
 		if (got > 0)
 			len += (size_t) got;
 	}
-	if (got > 0)
-		got = read(fd, &more, 1);
 	if (got < 0) {
 		int error = errno;
 
@@ -86,11 +86,11 @@ content_read(int fd, const char *path, uint8_t *key, char why[KEY_FILE_WHY_MAX])
 		    strerror(error));
 		return -error;
 	}
-	if (len < CRYPTO_KEY_BYTES_MIN || got > 0) {
-		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s is too %s: a key has "
-		    "%u to %u bytes; copy it from another node, or make a new one for all nodes: "
-		    "corosync-keygen --force -k %.255s", path, got > 0 ? "long" : "short",
-		    CRYPTO_KEY_BYTES_MIN, CRYPTO_KEY_BYTES_MAX, shell_word(path, word));
+	if (len < CRYPTO_KEY_BYTES_MIN) {
+		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s is too short: a key "
+		    "has %u to %u bytes; copy it from another node, or make a new one for all "
+		    "nodes: corosync-keygen --force -k %.255s", path, CRYPTO_KEY_BYTES_MIN,
+		    CRYPTO_KEY_BYTES_MAX, shell_word(path, word));
 		return -EINVAL;
 	}
 	return (int) len;

@@ -155,8 +155,8 @@ check "the warning about it" said "^warning: .*other users can read the key file
 check "the same for programs" status 0 --json -c "$dir/sealed"
 check "the object" said '^{"starts": true, "silence_ms": [1-9].*"warning", "text": ".*other users'
 chmod 646 "$dir/key"
-check "a key that others can write" status 8 -t -c "$dir/sealed"
-check "the command that mends it" said "this command mends it: chmod 400 $dir/key"
+check "a key that others can write, with which Corosync 3 runs" status 0 -t -c "$dir/sealed"
+check "the command that mends it" said "^warning: .*can write.*chmod 400 $dir/key"
 chmod 400 "$dir/key"
 printf 'totem {\n\tversion: 2\n\tsecauth: on\n\tkey: short\n}\n' >"$dir/short"
 sed -n '/^nodelist/,$p' "$dir/conf" >>"$dir/short"

@@ -44,11 +44,10 @@ START_TEST(sizes)
 	file_write(CRYPTO_KEY_BYTES_MAX);
 	ck_assert_int_eq(key_file_read(path, key, why), (int) CRYPTO_KEY_BYTES_MAX);
 	file_write(CRYPTO_KEY_BYTES_MAX + 1);
-	ck_assert_int_eq(key_file_read(path, key, why), -EINVAL);
-	/* The tool replaces a file only with this option. */
-	why_has("corosync-keygen --force -k ");
+	ck_assert_int_eq(key_file_read(path, key, why), (int) CRYPTO_KEY_BYTES_MAX);
 	file_write(CRYPTO_KEY_BYTES_MIN - 1);
 	ck_assert_int_eq(key_file_read(path, key, why), -EINVAL);
+	/* The tool replaces a file only with this option. */
 	why_has("corosync-keygen --force -k ");
 	ck_assert_int_eq(unlink(path), 0);
 	ck_assert_int_eq(key_file_read(path, key, why), -ENOENT);
@@ -74,7 +73,8 @@ START_TEST(access_control_list)
 	ck_assert_int_eq(key_file_read(path, key, why), (int) CRYPTO_KEY_BYTES_MIN);
 	why_has("other users can read the key file ");
 	ck_assert_int_eq(chmod(path, 0660), 0);
-	ck_assert_int_eq(key_file_read(path, key, why), -EPERM);
+	ck_assert_int_eq(key_file_read(path, key, why), (int) CRYPTO_KEY_BYTES_MIN);
+	why_has("other users can write the key file ");
 	why_has("this command mends it: chmod 400 ");
 	ck_assert_int_eq(chmod(path, 0400), 0);
 	ck_assert_int_eq(key_file_read(path, key, why), (int) CRYPTO_KEY_BYTES_MIN);
