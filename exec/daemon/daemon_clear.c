@@ -3,6 +3,7 @@
  *
  * Tells an administrator who may believe otherwise that frames are not encrypted.
  */
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -11,17 +12,41 @@
 #include "exec/daemon/daemon.h"
 #include "exec/log/log.h"
 
+/* Returns the key file that the daemon would use, or else one beside the configuration, because
+ * people also check copies of /etc/corosync.  Returns NULL if there is none. */
+static const char *
+unused_key_find(const struct daemon *d, char beside[INSTANCE_PATH_MAX])
+{
+	const char *file = d->options->config_file, *slash = strrchr(file, '/');
+	const char *path = daemon_key_path(&d->config);
+
+	if (access(path, F_OK) == 0)
+		return path;
+	(void) snprintf(beside, INSTANCE_PATH_MAX, "%.*sauthkey",
+	    slash != NULL ? (int) (slash - file + 1) : 0, file);
+	return access(beside, F_OK) == 0 ? beside : NULL;
+}
+
 void
 daemon_clear_check(struct daemon *d)
 {
-	const char *path = daemon_key_path(&d->config);
+	const struct config_sealing *sealing = &d->config.sealing;
+	const unsigned int line = config_key_line(&d->config, "totem", "version");
+	const bool is_unspecified = sealing->secauth == CONFIG_CIPHER_UNSET
+	    && sealing->cipher == CONFIG_CIPHER_UNSET && sealing->hash == CONFIG_CIPHER_UNSET;
+	char beside[INSTANCE_PATH_MAX];
+	const char *path;
 
-	if (d->config.cipher == CONFIG_CIPHER_NONE && !d->config.sealing.refused
-	    && access(path, F_OK) == 0)
-		config_report(&d->reports, CONFIG_WARNING, d->options->config_file,
-		    config_key_line(&d->config, "totem", "version"), "the key file %s exists, but "
-		    "is not used: frames are sent in clear; crypto_cipher: aes256 and "
-		    "crypto_hash: sha256 in the section totem would encrypt them", path);
+	if (d->config.cipher != CONFIG_CIPHER_NONE || sealing->refused)
+		return;
+	path = unused_key_find(d, beside);
+	if (path == NULL)
+		return;
+	config_report(&d->reports, CONFIG_WARNING, d->options->config_file, line, "the key file %s "
+	    "exists, but is not used: frames are sent in clear; crypto_cipher: aes256 and "
+	    "crypto_hash: sha256 in the section totem would encrypt them%s", path,
+	    is_unspecified ? ".  Without these keys, traffic is unencrypted here, although "
+	    "versions of Corosync after 3.1.10 encrypt it" : "");
 }
 
 /* Without a node list any machine may listen.  So may a node whose address is not known yet. */
