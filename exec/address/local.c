@@ -258,7 +258,8 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 	if (count_called(look, /* ours_only= */ false, ret_index) == 1)
 		return 0;
 	for (size_t i = 0; i < config->node_count; i++)
-		unresolved_count += look->answers[i].count == 0;
+		unresolved_count += local_has_link(config, i, look->link)
+		    && look->answers[i].count == 0;
 	why_add(why, "no interface that is up has the address of a node of the node list%s",
 	    unresolved_count > 0 ? ", and not all of its names resolve" : "");
 	why_nodes(why, config, look->link, look->answers);

@@ -43,10 +43,11 @@ node_text(char item[WHY_ITEM_BYTES], const struct config_node *node, uint32_t li
 	char text[INET6_ADDRSTRLEN];
 	const char *address = answer->count == 0 ? "?"
 	    : net_address_text(&answer->address[0], text, sizeof text);
+	const bool has_address = node->address[link][0] != '\0';
 	struct text out = text_begin(item, WHY_ITEM_BYTES);
 
-	text_add(&out, "%.40s", node->address[link]);
-	if (strcmp(address, node->address[link]) != 0)
+	text_add(&out, "%.40s", has_address ? node->address[link] : "no address");
+	if (has_address && strcmp(address, node->address[link]) != 0)
 		text_add(&out, " = %s", address);
 	if (node->node_id != CONFIG_UNSET)
 		text_add(&out, " (node %" PRIu64 ")", node->node_id);

@@ -37,18 +37,34 @@ is_zero_from(const uint8_t *bytes, unsigned int from, unsigned int to)
 	return true;
 }
 
-/* No node has such an address, and no interface the first ones. */
-static const char *
-no_host(const uint8_t *bytes, unsigned int bits, bool network)
+bool
+config_address_is_wildcard(const char *text)
 {
-	if (is_zero_from(bytes, 0, bits))
-		return " (this one stands for every address of a machine)";
-	if (network)
-		return NULL;
-	if (bytes[0] == 0xff)
-		return " (it is a group's or broadcast address)";
-	return bits == V4_BITS && bytes[0] >= 224 && bytes[0] < 240
-	    ? " (it is a group's address)" : NULL;
+	uint8_t bytes[16];
+	const unsigned int bits = address_parse(text, bytes);
+
+	return bits > 0 && is_zero_from(bytes, 0, bits);
+}
+
+bool
+config_address_is_no_host(const char *text)
+{
+	uint8_t bytes[16];
+	const unsigned int bits = address_parse(text, bytes);
+
+	if (bits == 0)
+		return false;
+	return is_zero_from(bytes, 0, bits) || bytes[0] == 0xff
+	    || (bits == V4_BITS && bytes[0] >= 224 && bytes[0] < 240);
+}
+
+bool
+config_address_is_archaic(const char *text)
+{
+	struct in_addr v4;
+
+	return text[strspn(text, "0123456789.")] == '\0' && inet_pton(AF_INET, text, &v4) != 1
+	    && inet_aton(text, &v4) != 0;
 }
 
 /* Could the resolver know it?  Also letters beyond ASCII, which it may translate. */
@@ -92,34 +108,29 @@ prefix_cut(char *text, bool network, const char **ret_why)
 }
 
 int
-config_address_read(char *text, bool network, const char **ret_why)
+config_address_read(char text[static CONFIG_TEXT_MAX], bool network, const char **ret_why)
 {
 	size_t len = strlen(text);
-	const char *reason;
-	unsigned int bits;
+	struct in_addr v4;
 	uint8_t bytes[16];
 
 	*ret_why = NULL;
+	if (config_address_is_archaic(text) && inet_aton(text, &v4) != 0) {
+		(void) inet_ntop(AF_INET, &v4, text, INET_ADDRSTRLEN);
+		*ret_why = "a leading zero means an octal number, and missing numbers are zeros";
+		return 0;
+	}
 	if (len > 2 && text[0] == '[' && text[len - 1] == ']') {
 		memmove(text, text + 1, len - 2);
 		text[len - 2] = '\0';
 		if (address_parse(text, bytes) != V6_BITS)
-			return -EINVAL;
-		*ret_why = no_host(bytes, V6_BITS, network);
-		if (*ret_why != NULL)
 			return -EINVAL;
 		*ret_why = "the brackets are no part of the address";
 		return 0;
 	}
 	if (prefix_cut(text, network, ret_why) < 0)
 		return -EINVAL;
-	bits = address_parse(text, bytes);
-	reason = bits > 0 ? no_host(bytes, bits, network) : NULL;
-	if (reason != NULL) {
-		*ret_why = reason;
-		return -EINVAL;
-	}
-	if (bits > 0 || is_name(text))
+	if (address_parse(text, bytes) > 0 || is_name(text))
 		return 0;
 	if (strspn(text, "0123456789.") == strlen(text) && strchr(text, '.') != NULL)
 		*ret_why = " (four numbers from 0 to 255, without leading zeros)";

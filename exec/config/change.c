@@ -146,11 +146,10 @@ config_change_take(struct config *config, const struct config *next)
 	for (size_t i = 0; i < config_key_count; i++) {
 		const struct config_key *row = &config_keys[i];
 
-		if ((row->is & CONFIG_RELOAD) == 0 || row->scope != CONFIG_SCOPE_ROOT
-		    || config_type_is_text(row->type))
+		if ((row->is & CONFIG_RELOAD) == 0 || row->scope != CONFIG_SCOPE_ROOT)
 			continue;
 		memcpy((char *) config + row->offset, (const char *) next + row->offset,
-		    sizeof(uint64_t));
+		    config_type_is_text(row->type) ? CONFIG_TEXT_MAX : sizeof(uint64_t));
 	}
 	for (size_t i = 0; i < CONFIG_LINKS_MAX; i++)
 		config->link[i].priority = next->link[i].priority;

@@ -26,6 +26,7 @@ struct reading {
 	struct config_link *link;
 	struct config_log *subsys;
 	unsigned int node_count;	/* sections nodelist.node so far */
+	unsigned int nodelist_line;	/* where the open section nodelist begins */
 	unsigned int member_count;	/* in the open section totem.interface */
 	size_t uid_first, gid_first;	/* of the open section uidgid{} */
 	unsigned int key_line[CONFIG_KEYS_MAX];	/* where each key was, 0: not in the open section */
@@ -77,7 +78,9 @@ node_begin(struct reading *in, unsigned int line, bool member)
 	node->line = line;
 	node->member = member;
 	node->position = member ? in->member_count++ : in->node_count++;
-	if (member && in->link != NULL)
+	if (!member)
+		node->section_line = in->nodelist_line;
+	else if (in->link != NULL)
 		node->section_line = in->link->line;
 	return node;
 }
@@ -88,9 +91,9 @@ link_begin(struct reading *in, unsigned int line)
 	struct config *config = in->config;
 	struct config_link *link;
 
-	if (config->section_count == CONFIG_LINKS_MAX) {
+	if (config->section_count == CONFIG_SECTIONS_MAX) {
 		config_report(in->reports, CONFIG_ERROR, in->file, line,
-		    "totem.interface: more than %u links", CONFIG_LINKS_MAX);
+		    "totem.interface: more than %u sections", CONFIG_SECTIONS_MAX);
 		return NULL;
 	}
 	link = &config->sections[config->section_count];
@@ -119,8 +122,8 @@ subsys_begin(struct reading *in, unsigned int line)
 	struct config_log *log;
 
 	if (config->subsys_count == CONFIG_SUBSYS_MAX) {
-		config_report(in->reports, CONFIG_ERROR, in->file, line,
-		    "logging.logger_subsys: more than %u", CONFIG_SUBSYS_MAX);
+		config_tolerate(in->reports, in->file, line, "logging.logger_subsys: this section "
+		    "has no effect, because only %u are read", CONFIG_SUBSYS_MAX);
 		return NULL;
 	}
 	log = &config->subsys[config->subsys_count++];
@@ -199,6 +202,8 @@ section_begin(struct reading *in, const char *section, unsigned int line)
 		in->link = link_begin(in, line);
 	else if (strcmp(section, "logging.logger_subsys") == 0)
 		in->subsys = subsys_begin(in, line);
+	else if (strcmp(section, "nodelist") == 0)
+		in->nodelist_line = line;
 	else if (strcmp(section, "quorum") == 0)
 		in->config->quorum_line = line;
 	else if (strcmp(section, "uidgid") == 0)
@@ -301,6 +306,9 @@ on_event(void *host, const struct config_event *event)
 		section_begin(in, plain.section, event->line);
 		return 0;
 	}
+	if (event->had_controls)
+		config_tolerate(in->reports, in->file, event->line, "the value of %s has a control "
+		    "character, which is read as '?'", event->key);
 	if (config_foreign_find(plain.section) != NULL) {
 		if (strcmp(plain.section, "quorum.device") == 0)
 			config_number_check(plain.section, plain.key, &plain, in->file,
@@ -319,16 +327,19 @@ on_event(void *host, const struct config_event *event)
 	}
 	key_line_note(in, key, &plain);
 	if (in->subsys != NULL && strcmp(plain.section, "logging.logger_subsys") == 0
-	    && strcmp(key->key, "subsys") == 0)
+	    && strcmp(key->key, "subsys") == 0) {
 		in->subsys->line = plain.line;
+		in->subsys->has_subsys_line = true;
+	}
 	base = key_base(in, key);
 	if (base != NULL)
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);
 	if (strcmp(key->section, "uidgid") == 0)
 		rights_apply(in);
-	if (key->scope == CONFIG_SCOPE_NODE && base != NULL
-	    && in->reports->error_count > error_count)
-		in->node->refused = true;
+	if (key->scope == CONFIG_SCOPE_NODE && base != NULL) {
+		in->node->refused |= in->reports->error_count > error_count;
+		in->node->has_address_line |= key->type == CONFIG_ADDRESS;
+	}
 	return 0;
 }
 

@@ -20,7 +20,8 @@
 #define CONFIG_NODES_MAX	TOTEM_NODES_MAX
 #define CONFIG_LINKS_MAX	TOTEM_LINKS_MAX
 #define CONFIG_SUBSYS_MAX	32u
-#define CONFIG_IDS_MAX		64u
+#define CONFIG_IDS_MAX		4096u
+#define CONFIG_SECTIONS_MAX	32u		/* totem.interface; several may be for one link */
 #define CONFIG_KEYS_MAX		256u		/* rows of the table, at most */
 #define CONFIG_REPORTS_MAX	256u
 #define CONFIG_REPORT_BYTES_MAX	640u
@@ -83,9 +84,18 @@ struct config_node {
 	bool own_port;			/* the file gives it one */
 	unsigned int line;
 	unsigned int position;		/* in the file's node list or interface section, from 0 */
-	unsigned int section_line;	/* of a member: where its interface section begins */
+	unsigned int section_line;	/* where its nodelist or interface section begins */
+	bool has_address_line;		/* which may be empty or unusable */
+	bool is_placeholder;		/* its ring0_addr was one that no node can have */
 	bool refused;			/* a value was: it is not missing as well */
 	bool member;			/* of totem.interface: an old form of the node list */
+};
+
+/* An address of an interface section that was not allowed.  How serious that is depends on the
+ * number of the link, the transport and the node list, which may all come later in the file. */
+struct config_refusal {
+	unsigned int line;			/* 0: the address was allowed */
+	char text[CONFIG_TEXT_MAX + 64];
 };
 
 struct config_link {
@@ -98,10 +108,7 @@ struct config_link {
 	uint64_t priority;
 	unsigned int line;			/* 0: it has no section */
 	uint16_t fault;		/* number of the warning that leaves it down, from 1; 0: none */
-	/* An address was not allowed.  How serious that is depends on the number of the link, which
-	 * may come later in the section. */
-	unsigned int refused_line;
-	char refused[CONFIG_TEXT_MAX + 64];
+	struct config_refusal bind_refusal, multicast_refusal;
 };
 
 /* logging{} and each logger_subsys{}; there CONFIG_UNSET and "" mean: as logging{} says. */
@@ -111,6 +118,7 @@ struct config_log {
 	char logfile[CONFIG_TEXT_MAX];
 	uint64_t logfile_priority, syslog_priority, syslog_facility, blackbox_priority;
 	uint64_t debug;				/* enum config_debug */
+	bool has_subsys_line;			/* which may have an empty value */
 	unsigned int line;
 };
 
@@ -145,7 +153,7 @@ struct config {
 
 	struct config_node nodes[CONFIG_NODES_MAX];	/* ascending node ids */
 	size_t node_count;
-	struct config_link sections[CONFIG_LINKS_MAX];	/* totem.interface, in the file's order */
+	struct config_link sections[CONFIG_SECTIONS_MAX];	/* totem.interface, in file order */
 	size_t section_count;
 	struct config_ids users, groups;
 	uint64_t rights_choice;		/* of the section uidgid{} that was read last */
@@ -174,6 +182,7 @@ enum config_report_kind { CONFIG_NOTE, CONFIG_WARNING, CONFIG_ERROR };
 
 struct config_report {
 	enum config_report_kind kind;
+	bool is_invalid;		/* see config_tolerate() */
 	char text[CONFIG_REPORT_BYTES_MAX];	/* "corosync.conf:12: totem.tokne: …" */
 };
 
@@ -190,6 +199,10 @@ void config_reports_done(struct config_reports *reports);
 void config_report(struct config_reports *reports, enum config_report_kind kind,
     const char *file, unsigned int line, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
+/* Warns of an invalid setting with which the daemon runs only because Corosync 3 does.  The report
+ * is marked, so that corosync-setup can refuse to write such a setting. */
+void config_tolerate(struct config_reports *reports, const char *file, unsigned int line,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /* All defaults. */
 void config_init(struct config *config);
@@ -216,6 +229,8 @@ void config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
  * limits for which users set that key, and at least the usual one. */
 uint64_t config_long_silence_ms(const struct config *config);
 struct totem_timing config_timing_in_use(const struct config *config, bool is_patient);
+/* The frames that all members may send in one rotation.  With 0, the ring chooses. */
+uint32_t config_window_in_use(const struct config *config);
 /* Lengthens that time if the quorum device needs it.  config_check_votes() calls this. */
 void config_timing_device(struct config *config, uint64_t timeout_ns, uint64_t sync_timeout_ns);
 bool config_is_on_proxmox(void);

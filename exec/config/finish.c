@@ -14,6 +14,9 @@
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
 
+#define TOKEN_MS_MIN	30u
+#define RETRANSMIT_NS_MIN (30 * MS_NS)
+#define SHOWN_MS_MAX	UINT32_MAX	/* runtime.config has the times in 32 bits */
 #define PROBE_PART	20u	/* of a short silence, between two probes */
 #define SIZE_NS_MAX	(20000 * MS_NS)	/* that the default token_coefficient adds to a silence */
 #define ANSWER_NS	(300 * MS_NS)	/* for the way from corosync-qnetd to the daemon */
@@ -77,7 +80,8 @@ token_silence_ns(const struct config *config)
 	const uint64_t scaled_ns = config->timing.token_ns * 3 / 2;
 	const uint64_t most_ns = config->token_ms * MS_NS * 3 / 2 + SIZE_NS_MAX;
 
-	return config->coefficient_written || scaled_ns < most_ns ? scaled_ns : most_ns;
+	return MIN(config->coefficient_written ? scaled_ns : MIN(scaled_ns, most_ns),
+	    SHOWN_MS_MAX * MS_NS);
 }
 
 static void
@@ -143,11 +147,29 @@ config_long_silence_ms(const struct config *config)
 	    config->survived_ms);
 }
 
+/* The ring gets a count only within the range that it is tested with.  Corosync 3 accepts more. */
+static uint32_t
+count_in_range(const char *name, uint64_t count)
+{
+	const struct config_key *key = config_key_find("totem", name);
+
+	return (uint32_t) MIN(MAX(count, key->min), key->max);
+}
+
+uint32_t
+config_window_in_use(const struct config *config)
+{
+	return config->window_count == CONFIG_UNSET ? 0
+	    : count_in_range("window_size", config->window_count);
+}
+
 struct totem_timing
 config_timing_in_use(const struct config *config, bool is_patient)
 {
 	struct totem_timing timing = config->timing;
 
+	timing.fail_recv_rotations = count_in_range("fail_recv_const", timing.fail_recv_rotations);
+	timing.idle_rotations = count_in_range("seqno_unchanged_const", timing.idle_rotations);
 	timing.announced = is_patient;
 	timing.long_silence_ns = config_long_silence_ms(config) * MS_NS + timing.heartbeat_ns;
 	if (is_patient)
@@ -231,7 +253,7 @@ static void
 consensus_set(struct config *config, struct totem_timing *t, const char *file,
     struct config_reports *reports)
 {
-	uint64_t least_ns = t->token_ns * 12 / 10;
+	const uint64_t least_ns = MIN(t->token_ns * 12 / 10, SHOWN_MS_MAX * MS_NS);
 
 	if (!is_given(config, "consensus"))
 		t->consensus_ns = least_ns;
@@ -251,33 +273,78 @@ consensus_set(struct config *config, struct totem_timing *t, const char *file,
 	}
 }
 
+/* As in Corosync 3, the limits apply to the sum with token_coefficient.  Nodes without an address
+ * line do not count there. */
+static void
+token_set(struct config *config, const char *file, struct config_reports *reports)
+{
+	const unsigned int line = config_key_line(config, "totem", "token");
+	uint64_t node_count = 0, total_ms;
+
+	for (size_t i = 0; i < config->node_count; i++)
+		node_count += config->nodes[i].has_address_line;
+	total_ms = config->token_ms + config->token_coefficient_ms * (MAX(node_count, 2) - 2);
+	config->timing.token_ns = MIN(MAX(total_ms, TOKEN_MS_MIN), SHOWN_MS_MAX) * MS_NS;
+	/* Tools and people know this wording. */
+	if (total_ms < TOKEN_MS_MIN)
+		config_report(reports, CONFIG_ERROR, file, line, "totem.token: The token timeout "
+		    "parameter (%" PRIu64 " ms) may not be less than (%u ms).", total_ms,
+		    TOKEN_MS_MIN);
+	else if (config->token_ms < TOKEN_MS_MIN)
+		config_tolerate(reports, file, line, "totem.token: %" PRIu64 " ms is accepted only "
+		    "because token_coefficient raises it to %" PRIu64 " ms; use at least %u ms",
+		    config->token_ms, total_ms, TOKEN_MS_MIN);
+}
+
+/* Corosync 3 refuses every file whose retransmission time comes out too short.  Released versions
+ * raised that time instead, but only for a token and a count within their ranges. */
+static void
+retransmit_derive(struct config *config, const char *file, struct config_reports *reports)
+{
+	struct totem_timing *t = &config->timing;
+	const uint64_t derived_ns = t->token_ns * 10 / (config->retransmits_count * 10 + 2);
+	const struct config_key *count = config_key_find("totem",
+	    "token_retransmits_before_loss_const");
+	const bool are_in_range = config->token_ms >= TOKEN_MS_MIN
+	    && config->retransmits_count <= count->max;
+	const bool is_refused = are_in_range ? t->token_ns <= RETRANSMIT_NS_MIN
+	    : derived_ns < RETRANSMIT_NS_MIN;
+
+	t->token_retransmit_ns = MAX(derived_ns, RETRANSMIT_NS_MIN);
+	if (is_refused && reports->error_count == 0)
+		config_report(reports, CONFIG_ERROR, file, line_of(config, count->key, "token"),
+		    "Not appropriate token or token_retransmits_before_loss_const value set: "
+		    "token_retransmit would be %" PRIu64 " ms; allowed: at least 30 ms, and less "
+		    "than token (%" PRIu64 " ms)", derived_ns / MS_NS, t->token_ns / MS_NS);
+}
+
+/* The ring takes these times only as upper limits, so a long one does no harm. */
+static void
+below_token_check(const struct config *config, const char *key, uint64_t time_ns, const char *file,
+    struct config_reports *reports)
+{
+	if (is_given(config, key) && time_ns >= config->timing.token_ns)
+		config_tolerate(reports, file, line_of(config, key, "token"), "totem.%s: %" PRIu64
+		    " ms is accepted only because Corosync 3 accepts it; use less than token (%"
+		    PRIu64 " ms)", key, time_ns / MS_NS, config->timing.token_ns / MS_NS);
+}
+
 void
 config_finish_timing(struct config *config, const char *file, struct config_reports *reports)
 {
 	struct totem_timing *t = &config->timing;
-	uint64_t extra_count = config->node_count > 2 ? config->node_count - 2 : 0;
 
 	*t = totem_timing_default(config->node_count);
 	for (size_t i = 0; i < config_key_count; i++)
 		if (config_keys[i].timing_bytes != 0)
 			timing_take(config, &config_keys[i]);
-	t->token_ns = (config->token_ms + config->token_coefficient_ms * extra_count) * MS_NS;
+	token_set(config, file, reports);
 	if (!is_given(config, "token_retransmit"))
-		t->token_retransmit_ns = t->token_ns * 10 / (config->retransmits_count * 10 + 2);
-	if (t->token_retransmit_ns < 30 * MS_NS)
-		t->token_retransmit_ns = 30 * MS_NS;
-	if (t->token_retransmit_ns >= t->token_ns)
-		config_report(reports, CONFIG_ERROR, file,
-		    line_of(config, "token_retransmit", "token"),
-		    "Not appropriate token or token_retransmits_before_loss_const value set: "
-		    "token_retransmit is %" PRIu64 " ms; allowed: less than token (%" PRIu64 " ms)",
-		    t->token_retransmit_ns / MS_NS, t->token_ns / MS_NS);
+		retransmit_derive(config, file, reports);
 	if (!is_given(config, "hold"))
-		t->hold_ns = t->token_retransmit_ns * 8 / 10 - 10 * MS_NS;
-	if (t->hold_ns >= t->token_ns)
-		config_report(reports, CONFIG_ERROR, file, line_of(config, "hold", "token"),
-		    "totem.hold: %" PRIu64 " ms is not allowed; allowed: less than token (%" PRIu64
-		    " ms)", t->hold_ns / MS_NS, t->token_ns / MS_NS);
+		t->hold_ns = (t->token_retransmit_ns / MS_NS * 8 / 10 - 10) * MS_NS;
+	below_token_check(config, "token_retransmit", t->token_retransmit_ns, file, reports);
+	below_token_check(config, "hold", t->hold_ns, file, reports);
 	consensus_set(config, t, file, reports);
 	detector_set(config, t, file, reports);
 }

@@ -21,9 +21,6 @@ struct walk {
 	bool node_id_told;				/* of the last node */
 };
 
-static const uint64_t width_max[] = { [CONFIG_U8] = UINT8_MAX, [CONFIG_U16] = UINT16_MAX,
-	[CONFIG_U32] = UINT32_MAX, [CONFIG_U64] = UINT64_MAX, [CONFIG_I32] = INT32_MAX };
-
 static enum config_width
 width_of(const char *section, const char *key)
 {
@@ -51,7 +48,7 @@ number_read(char *text, enum config_width width, uint64_t *ret_number)
 			return true;
 		}
 	}
-	if (config_number(text, ret_number) < 0) {
+	if (config_number_of_width(text, width, ret_number) < 0) {
 		len = strspn(text, "0123456789");
 		for (const char *unit = text + len; *unit != '\0'; unit++) {
 			if (!isalpha((unsigned char) *unit) && *unit != ' ' && *unit != '%')
@@ -61,7 +58,7 @@ number_read(char *text, enum config_width width, uint64_t *ret_number)
 		if (config_number(text, ret_number) < 0)
 			return false;
 	}
-	return *ret_number <= width_max[width];
+	return *ret_number <= config_width_max(width);
 }
 
 void
@@ -143,6 +140,8 @@ name_make(const struct walk *walk, const char *section, const char *key, char *r
 	int len;
 
 	if (strcmp(section, "nodelist.node") == 0) {
+		if (node_at(config, walk->node_count - 1) == NULL)
+			return false;
 		len = snprintf(ret_name, size, "%s.%zu.%s", section, walk->node_count - 1, key);
 	} else if (strncmp(section, "totem.interface", 15) == 0
 	    && (section[15] == '\0' || section[15] == '.')) {
@@ -181,6 +180,23 @@ type_of(const struct config_key *known, enum config_width width)
 	return width == CONFIG_STRING ? CONFIG_WORD : CONFIG_COUNT;
 }
 
+/* Nodes compare the items, and released versions list all other keys with an empty value. */
+static bool
+is_omitted_if_empty(const struct config_key *key)
+{
+	const bool is_strict = (key->is & CONFIG_LENIENT) == 0 || strcmp(key->key, "port") == 0;
+
+	return key->type == CONFIG_COUNT && is_strict;
+}
+
+/* A 0 that means the default is given as that default, so that no program takes it for a timeout or
+ * a port.  If the default depends on other keys, the item is left out. */
+static int
+default_tell(const struct walk *walk, const char *name, const struct config_key *key)
+{
+	return key->initial == CONFIG_UNSET ? 0 : number_tell(walk, name, key->width, key->initial);
+}
+
 static int
 key_tell(const struct walk *walk, const char *name, enum config_width width,
     const struct config_event *event, const struct config_key *known)
@@ -194,14 +210,14 @@ key_tell(const struct walk *walk, const char *name, enum config_width width,
 	if (known == NULL && width == CONFIG_STRING)
 		return walk->on_item(walk->host, &item);
 	item.text = config_value_plain(NULL, type, event, plain);
-	/* Nodes compare these items, and released versions list the other empty values. */
-	if (item.text[0] == '\0' && known != NULL && known->type == CONFIG_COUNT
-	    && (known->is & CONFIG_LENIENT) == 0)
+	if (item.text[0] == '\0' && known != NULL && is_omitted_if_empty(known))
 		return 0;
 	(void) snprintf(changed, sizeof changed, "%s", item.text);
 	if (width != CONFIG_STRING) {
 		if (!number_read(changed, width, &item.number))
 			item.width = CONFIG_STRING;
+		else if (known != NULL && config_means_default(known, item.number))
+			return default_tell(walk, name, known);
 	} else if ((type == CONFIG_ADDRESS || type == CONFIG_NETWORK)
 	    && config_address_read(changed, type == CONFIG_NETWORK, &why) == 0) {
 		item.text = changed;	/* programs use an address as it is */

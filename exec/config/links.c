@@ -127,6 +127,18 @@ has_node_list(const struct config *config)
 	return config->node_count > 0 && !config->nodes[0].member;
 }
 
+/* Corosync 3 skips such a section, but refuses it with multicast. */
+static void
+surplus_section_report(const struct checking *c, const struct config_link *section)
+{
+	if (c->config->transport == CONFIG_TRANSPORT_UDP)
+		config_report(c->reports, CONFIG_ERROR, c->file, section->line, "totem.interface: "
+		    "there is no link %" PRIu64 "; allowed: links 0 to 7", section->number);
+	else
+		config_tolerate(c->reports, c->file, section->line, "totem.interface: there is no "
+		    "link %" PRIu64 ", so this section has no effect", section->number);
+}
+
 /* Versions with one link use the section with the lowest number for it, so link 0 does the same.
  * Without a node list that section has the addresses too, and then it is only link 0. */
 static void
@@ -137,8 +149,13 @@ sections_place(const struct checking *c)
 
 	for (size_t i = 0; i < config->section_count; i++) {
 		const struct config_link *section = &config->sections[i];
-		struct config_link *link = &config->link[section->number];
+		struct config_link *link;
 
+		if (section->number >= CONFIG_LINKS_MAX) {
+			surplus_section_report(c, section);
+			continue;
+		}
+		link = &config->link[section->number];
 		if (link->line != 0)
 			config_report(c->reports, CONFIG_WARNING, c->file, section->line,
 			    "totem.interface: link %" PRIu64 " has a section at line %u already; "
@@ -230,20 +247,35 @@ family_check(const struct checking *c, uint32_t link, const char *key, const cha
 		link_fault(c, link, c->config->link[link].line, "totem.interface.%s: %s", key, why);
 }
 
+/* Corosync 3 runs with such a setting.  It has no multicast on further links, so those stay down as
+ * with any other fault. */
+static void
+multicast_fault(const struct checking *c, uint32_t number, const char *text)
+{
+	const unsigned int line = c->config->link[number].line;
+
+	if (number == 0)
+		config_tolerate(c->reports, c->file, line, "%s", text);
+	else
+		link_fault(c, number, line, "%s", text);
+}
+
 static void
 multicast_check(const struct checking *c, uint32_t number)
 {
-	const struct config_link *link = &c->config->link[number];
+	struct config_link *link = &c->config->link[number];
 	const bool udp = c->config->transport == CONFIG_TRANSPORT_UDP;
 	struct in6_addr v6;
 	struct in_addr v4;
 
 	if (link->ttl == 0 && udp)
-		link_fault(c, number, link->line, "totem.interface.ttl: '0' is not allowed: no "
-		    "packet would leave this machine; allowed: a number from 1 to 255");
-	if (link->broadcast && link->multicast[0] != '\0')
-		link_fault(c, number, link->line,
-		    "totem.interface has mcastaddr and broadcast; allowed: one of them");
+		multicast_fault(c, number, "totem.interface.ttl: with 0, no multicast packet "
+		    "leaves this machine; use a number from 1 to 255");
+	if (link->broadcast && link->multicast[0] != '\0') {
+		multicast_fault(c, number, "totem.interface has mcastaddr and broadcast, so "
+		    "mcastaddr has no effect; delete one of them");
+		link->multicast[0] = '\0';
+	}
 	if (link->multicast[0] == '\0') {
 		if (!link->broadcast && c->config->cluster_name[0] == '\0' && udp)
 			link_fault(c, number, link->line, "totem.interface.mcastaddr is missing "
@@ -270,6 +302,15 @@ multicast_keys_note(const struct checking *c, const struct config_link *link)
 		    "has no effect: it is for multicast, transport udp", key);
 }
 
+/* The node list has the addresses, so Corosync 3 does not even read bindnetaddr. */
+static void
+unused_bind_check(const struct checking *c, const struct config_link *link)
+{
+	if (link->bind_refusal.line != 0)
+		config_tolerate(c->reports, c->file, link->bind_refusal.line, "%s; the line has no "
+		    "effect, because the node list has the addresses", link->bind_refusal.text);
+}
+
 static void
 bind_check(const struct checking *c, uint32_t number)
 {
@@ -281,7 +322,9 @@ bind_check(const struct checking *c, uint32_t number)
 		config_report(c->reports, CONFIG_NOTE, c->file, link->line,
 		    "totem.interface.bindnetaddr: '%s' is taken as the name of an interface, whose "
 		    "network is used", link->bind);
-	if (link->bind[0] == '\0' && link->refused_line == 0
+	if (link->bind_refusal.line != 0)
+		link_fault(c, number, link->bind_refusal.line, "%s", link->bind_refusal.text);
+	if (link->bind[0] == '\0' && link->bind_refusal.line == 0
 	    && c->config->transport == CONFIG_TRANSPORT_UDP)
 		link_fault(c, number, link->line, "totem.interface.bindnetaddr is missing; without "
 		    "a nodelist it says which interface to use");
@@ -292,9 +335,10 @@ section_check(const struct checking *c, uint32_t number)
 {
 	const struct config *config = c->config;
 	const struct config_link *link = &config->link[number];
+	const struct config_refusal *refusal = &link->multicast_refusal;
 
-	if (link->refused_line != 0)
-		link_fault(c, number, link->refused_line, "%s", link->refused);
+	if (refusal->line != 0)
+		link_fault(c, number, refusal->line, "%s", refusal->text);
 	if (config->transport == CONFIG_TRANSPORT_UDP
 	    || (config->verbs && number == config_first_link(config)))
 		multicast_check(c, number);
@@ -302,6 +346,8 @@ section_check(const struct checking *c, uint32_t number)
 		multicast_keys_note(c, link);
 	if (config->node_count == 0)
 		bind_check(c, number);
+	else
+		unused_bind_check(c, link);
 }
 
 /* The port of a section whose link has addresses is meant for that link alone, as in Corosync 3.
@@ -382,6 +428,11 @@ address_fits(const struct checking *c, struct config_node *node, uint32_t link, 
 	if (config_address_read(text, /* network= */ false, &hint) < 0) {
 		address_warn(c, node, link, "'%.100s' is not allowed; allowed: an IPv4 or IPv6 "
 		    "address or a name%s", text, hint != NULL ? hint : "");
+		return false;
+	}
+	if (config_address_is_no_host(text)) {
+		address_warn(c, node, link, "'%s' is a wildcard, multicast or broadcast address",
+		    text);
 		return false;
 	}
 	if (config_family_excluded(c->config, text, why, sizeof why)) {

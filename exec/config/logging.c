@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Checks the logging sections.  A missing name is an error.  An unknown subsystem, or a log file
- * that cannot be written, gives a warning.
+ * Checks the logging sections.  A missing subsys line is an error.  An unknown subsystem, or a log
+ * file that has no name or cannot be written, gives a warning.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -59,7 +59,7 @@ config_finish_logging(const struct config *config, const char *file,
 		if (!to_logfile && log->to_logfile == 1)
 			line = log->line;
 		to_logfile = to_logfile || log->to_logfile == 1;
-		if (log->subsys[0] == '\0')
+		if (log->subsys[0] == '\0' && !log->has_subsys_line)
 			config_report(reports, CONFIG_ERROR, file, log->line,
 			    "logging.logger_subsys: subsys is missing; allowed: a subsystem's tag");
 		else
@@ -68,8 +68,8 @@ config_finish_logging(const struct config *config, const char *file,
 	if (line == 0)
 		line = config_key_line(config, "logging", "to_file");
 	if (to_logfile && config->log.logfile[0] == '\0')
-		config_report(reports, CONFIG_ERROR, file, line,
-		    "logging.logfile is missing, but to_logfile is yes; allowed: a file's path");
+		config_tolerate(reports, file, line, "logging.logfile is missing, so to_logfile "
+		    "has no effect; the other log targets are used");
 }
 
 /* Whether a file can be created at `path`.  Stores the file's directory in `dir`.  Returns 0, or

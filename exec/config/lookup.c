@@ -21,6 +21,15 @@ config_type_is_text(enum config_type type)
 	    || type == CONFIG_NETWORK;
 }
 
+uint64_t
+config_width_max(enum config_width width)
+{
+	static const uint64_t most[] = { [CONFIG_U8] = UINT8_MAX, [CONFIG_U16] = UINT16_MAX,
+	    [CONFIG_U32] = UINT32_MAX, [CONFIG_U64] = UINT64_MAX, [CONFIG_I32] = INT32_MAX };
+
+	return most[width];
+}
+
 const char *
 config_section_name(const char *section, char to[CONFIG_PATH_MAX])
 {

@@ -75,6 +75,48 @@ node_compare(const void *a, const void *b)
 	return x->node_id < y->node_id ? -1 : x->node_id > y->node_id;
 }
 
+/* Corosync 3 runs with an entry that only reserves the id and the votes of a node.  It refuses a
+ * list in which no node can be reached, an entry without an id, and an empty address. */
+static void
+unreachable_report(const struct config *config, struct config_node *node, const char *file,
+    struct config_reports *reports)
+{
+	const bool has_id = node->node_id != CONFIG_UNSET && node->node_id != 0;
+	const bool is_empty = node->has_address_line && !node->is_placeholder;
+
+	if (has_id && !is_empty && config->links != 0)
+		config_tolerate(reports, file, node->line, "nodelist.node: node %" PRIu64 " has no "
+		    "usable address (ring0_addr), so it cannot join, but its votes are expected",
+		    node->node_id);
+	else
+		config_report(reports, CONFIG_ERROR, file, node->line,
+		    "nodelist.node: ring0_addr is missing; allowed: an address or a name");
+	node->fault[0] = (uint16_t) reports->count;
+}
+
+static void
+placeholder_drop(struct config_node *node, const char *file, struct config_reports *reports)
+{
+	if (!config_address_is_no_host(node->address[0]))
+		return;
+	config_tolerate(reports, file, node->line, "nodelist.node.ring0_addr: '%s' has no effect, "
+	    "because it is a wildcard, multicast or broadcast address", node->address[0]);
+	node->address[0][0] = '\0';
+	node->is_placeholder = true;
+}
+
+/* With multicast, Corosync 3 asks the resolver for IPv4, which unwraps such an address. */
+static void
+mapped_address_unwrap(const struct config *config, struct config_node *node)
+{
+	struct in6_addr v6;
+	const bool is_mapped = inet_pton(AF_INET6, node->address[0], &v6) == 1
+	    && IN6_IS_ADDR_V4MAPPED(&v6);
+
+	if (is_mapped && config->transport == CONFIG_TRANSPORT_UDP)
+		(void) inet_ntop(AF_INET, &v6.s6_addr[12], node->address[0], CONFIG_TEXT_MAX);
+}
+
 static void
 nodes_check(struct config *config, const char *file, struct config_reports *reports)
 {
@@ -83,15 +125,16 @@ nodes_check(struct config *config, const char *file, struct config_reports *repo
 	for (size_t i = 0; i < config->node_count; i++) {
 		struct config_node *node = &config->nodes[i];
 
+		node->own_port = node->port != CONFIG_UNSET;
+		if (!node->own_port)
+			node->port = config->link[0].port;
 		if (config_node_address(node)[0] == '\0')
 			continue;
+		mapped_address_unwrap(config, node);
 		if (config_family_excluded(config, node->address[0], why, sizeof why))
 			config_report(reports, CONFIG_ERROR, file, node->line,
 			    "nodelist.node.ring0_addr: %s", why);
 		node_id_derive(config, node, file, reports);
-		node->own_port = node->port != CONFIG_UNSET;
-		if (!node->own_port)
-			node->port = config->link[0].port;
 	}
 	qsort(config->nodes, config->node_count, sizeof config->nodes[0], node_compare);
 	for (size_t i = 1; i < config->node_count; i++) {
@@ -103,29 +146,36 @@ nodes_check(struct config *config, const char *file, struct config_reports *repo
 			    "nodelist.node.nodeid: %" PRIu64 " is the id of the node at line %u "
 			    "too; each node needs its own", node->node_id, node[-1].line);
 	}
+	/* With one family allowed, each address was checked above. */
+	if (config->ip_version != CONFIG_IP_4 && config->ip_version != CONFIG_IP_6)
+		families_agree(config, file, reports);
+	for (size_t i = 0; i < config->node_count; i++)
+		placeholder_drop(&config->nodes[i], file, reports);
 	config_finish_addresses(config, file, reports);
 	for (size_t i = 0; i < config->node_count; i++) {
-		const struct config_node *node = &config->nodes[i];
+		struct config_node *node = &config->nodes[i];
 
 		if (config_node_address(node)[0] == '\0' && !node->refused)
-			config_report(reports, CONFIG_ERROR, file, node->line,
-			    "nodelist.node: ring0_addr is missing; allowed: an address or a name");
+			unreachable_report(config, node, file, reports);
 	}
 }
 
 static void
-nodes_distinct(const struct config *config, const char *file, struct config_reports *reports)
+nodes_distinct(struct config *config, const char *file, struct config_reports *reports)
 {
 	for (size_t i = 0; i < config->node_count; i++) {
 		for (size_t j = i + 1; j < config->node_count; j++) {
-			const struct config_node *a = &config->nodes[i], *b = &config->nodes[j];
+			struct config_node *a = &config->nodes[i], *b = &config->nodes[j];
+			const bool share_socket = a->port == b->port && a->address[0][0] != '\0'
+			    && strcmp(a->address[0], b->address[0]) == 0;
 
-			if (a->port == b->port && a->address[0][0] != '\0'
-			    && strcmp(a->address[0], b->address[0]) == 0)
-				config_report(reports, CONFIG_ERROR, file, b->line,
+			if (share_socket) {
+				config_tolerate(reports, file, b->line,
 				    "nodelist.node: '%s' port %" PRIu64 " is the node at line %u "
 				    "too; nodes on one machine need a port of their own",
 				    b->address[0], b->port, a->line);
+				b->fault[0] = (uint16_t) reports->count;
+			}
 			if (a->name[0] != '\0' && strcmp(a->name, b->name) == 0)
 				config_report(reports, CONFIG_WARNING, file, b->line,
 				    "nodelist.node.name: '%s' is the name of the node at line %u "
@@ -157,6 +207,37 @@ members_drop(struct config *config, const char *file, struct config_reports *rep
 	config_report(reports, CONFIG_NOTE, file, member_line, "totem.interface.member: the %zu "
 	    "members have no effect beside the node list at line %u", config->node_count - count,
 	    node_line);
+	config->node_count = count;
+}
+
+static bool
+is_repeated(const struct config_node *earlier, size_t count, const struct config_node *node)
+{
+	for (const struct config_node *other = earlier; other < earlier + count; other++) {
+		const bool is_same = other->node_id == node->node_id && other->port == node->port
+		    && memcmp(other->address, node->address, sizeof node->address) == 0;
+
+		if (is_same && other->section_line != node->section_line)
+			return true;
+	}
+	return false;
+}
+
+/* A template that is applied twice writes two equal node lists, and Corosync 3 runs with them. */
+static void
+repetitions_drop(struct config *config, const char *file, struct config_reports *reports)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < config->node_count; i++) {
+		const struct config_node *node = &config->nodes[i];
+
+		if (!node->member && is_repeated(config->nodes, count, node))
+			config_tolerate(reports, file, node->line, "nodelist.node: this section "
+			    "has no effect, because an earlier nodelist has the same node");
+		else
+			config->nodes[count++] = *node;
+	}
 	config->node_count = count;
 }
 
@@ -218,12 +299,11 @@ config_finish_nodes(struct config *config, const char *file, struct config_repor
 	if (config->node_id == 0)
 		config->node_id = CONFIG_UNSET;		/* stock: from the address */
 	members_drop(config, file, reports);
+	repetitions_drop(config, file, reports);
 	transport_choose(config, file, reports);
 	config_finish_links(config, file, reports);
 	nodes_check(config, file, reports);
 	nodes_distinct(config, file, reports);
-	if (config->ip_version != CONFIG_IP_4 && config->ip_version != CONFIG_IP_6)
-		families_agree(config, file, reports);		/* else nodes_check() did */
 	node_id_check(config, file, reports);
 	if (config->node_count == 0 && config->transport == CONFIG_TRANSPORT_UDPU)
 		config_report(reports, CONFIG_ERROR, file, config->link[0].line,

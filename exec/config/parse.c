@@ -70,9 +70,10 @@ section_open(struct parser *p, char *name)
 		return r;
 	if (p->depth == CONFIG_DEPTH_MAX)
 		return fail(p, "sections are nested deeper than %u", CONFIG_DEPTH_MAX);
+	if (len + 1 + strlen(name) >= sizeof p->path - CONFIG_NAME_MAX - 1)
+		return fail(p, "the names of the open sections are too long");
 	p->opened[p->depth] = p->line;
 	p->path_len[p->depth++] = len;
-	cs_assert(len + 1 + strlen(name) < sizeof p->path);
 	(void) snprintf(p->path + len, sizeof p->path - len, "%s%s", len > 0 ? "." : "", name);
 	return p->on_event(p->host, &event);
 }
@@ -109,20 +110,25 @@ static int
 key_take(struct parser *p, char *text)
 {
 	struct config_event event = { .section = p->path, .line = p->line };
-	char *colon = strchr(text, ':');
+	char *colon = strchr(text, ':'), *value;
+	bool is_nameless;
 	int r;
 
 	if (colon == NULL)
 		return no_colon(p, text);
 	*colon = '\0';
 	event.key = config_trim(text);
-	event.value = config_trim(colon + 1);
-	r = name_check(p, event.key, "key");
+	event.value = value = config_trim(colon + 1);
+	/* Inside a section, Corosync 3 takes a line that begins with a colon for an unknown key. */
+	is_nameless = event.key[0] == '\0' && p->depth > 0;
+	r = is_nameless ? 0 : name_check(p, event.key, "key");
 	if (r < 0)
 		return r;
-	for (const char *c = event.value; *c != '\0'; c++) {
-		if ((unsigned char) *c < ' ' && *c != '\t')
-			return fail(p, "the value of %s has a control character", event.key);
+	for (char *c = value; *c != '\0'; c++) {
+		if ((unsigned char) *c < ' ' && *c != '\t') {
+			*c = '?';
+			event.had_controls = true;
+		}
 	}
 	return p->on_event(p->host, &event);
 }

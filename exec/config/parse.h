@@ -16,14 +16,15 @@
  */
 #ifndef CONFIG_PARSE_H
 #define CONFIG_PARSE_H
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "exec/config/text.h"
 
 #define CONFIG_NAME_MAX		255u	/* of a section or key */
-#define CONFIG_DEPTH_MAX	8u
+#define CONFIG_DEPTH_MAX	128u
 #define CONFIG_FILE_BYTES_MAX	(1024u * 1024u)
-#define CONFIG_PATH_MAX		((CONFIG_NAME_MAX + 1u) * (CONFIG_DEPTH_MAX + 1u))
+#define CONFIG_PATH_MAX		((CONFIG_NAME_MAX + 1u) * 9u)
 
 /* A section that begins (key NULL), or a key. */
 struct config_event {
@@ -31,6 +32,7 @@ struct config_event {
 	const char *key;
 	const char *value;
 	unsigned int line;
+	bool had_controls;	/* each control character of the value was replaced by '?' */
 };
 
 /* Everything pointed to is lent for the call.  Not 0: parsing stops and returns it. */

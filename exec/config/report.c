@@ -56,13 +56,12 @@ report_new(struct config_reports *reports, enum config_report_kind kind)
 	return NULL;
 }
 
-void
-config_report(struct config_reports *reports, enum config_report_kind kind, const char *file,
-    unsigned int line, const char *format, ...)
+static void __attribute__((format(printf, 6, 0)))
+report_add(struct config_reports *reports, enum config_report_kind kind, bool is_invalid,
+    const char *file, unsigned int line, const char *format, va_list args)
 {
 	struct config_report *report;
 	struct text text;
-	va_list args;
 
 	cs_assert(reports->report != NULL);
 	reports->error_count += kind == CONFIG_ERROR;
@@ -70,10 +69,31 @@ config_report(struct config_reports *reports, enum config_report_kind kind, cons
 	if (report == NULL)
 		return;
 	report->kind = kind;
+	report->is_invalid = is_invalid;
 	text = text_begin(report->text, sizeof report->text);
 	text_add(&text, line > 0 ? "%.300s:%u: " : "%.300s: ", file, line);
-	va_start(args, format);
 	text_addv(&text, format, args);
-	va_end(args);
 	controls_replace(report->text);
+}
+
+void
+config_report(struct config_reports *reports, enum config_report_kind kind, const char *file,
+    unsigned int line, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	report_add(reports, kind, /* is_invalid= */ false, file, line, format, args);
+	va_end(args);
+}
+
+void
+config_tolerate(struct config_reports *reports, const char *file, unsigned int line,
+    const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	report_add(reports, CONFIG_WARNING, /* is_invalid= */ true, file, line, format, args);
+	va_end(args);
 }

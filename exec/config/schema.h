@@ -65,7 +65,13 @@ enum config_property {
 	CONFIG_COMMON = 8,
 	CONFIG_LOCKED = 16,	/* as in Corosync 3, clients can set no key that begins so */
 	CONFIG_SHOWN = 32,	/* runtime.config has its value, as for each key of the timing */
-	CONFIG_LENIENT = 64,	/* nodes of 0.1.0 take any value, so a wrong one is no error */
+	/* Corosync 3 or version 0.1.0 runs with any value, so a wrong one only has no effect. */
+	CONFIG_LENIENT = 64,
+	/* Corosync 3 runs with any number that fits `width`, so one above `max` gives a warning.
+	 * So does a count below `min`.  If `min` is not 0, a 0 means the default. */
+	CONFIG_WIDE = 128,
+	/* The text is only compared with that of other nodes, so a long one can be cut. */
+	CONFIG_CUT = 256,
 };
 
 struct config_key {
@@ -108,6 +114,8 @@ bool config_type_is_text(enum config_type type);
 /* The section's name as the table has it, in `to`: letter case does not matter, and some sections
  * have old names.  An unknown one is returned as it is. */
 const char *config_section_name(const char *section, char to[CONFIG_PATH_MAX]);
+/* The largest number of that width. */
+uint64_t config_width_max(enum config_width width);
 /* NULL: no such key. */
 const struct config_key *config_key_find(const char *section, const char *key);
 /* The number of a key in the struct of its scope. */

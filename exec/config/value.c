@@ -12,6 +12,8 @@
 
 #include "exec/config/value.h"
 
+#define READ_AS	"%s.%s: '%.100s' is read as %s: %s"
+
 struct target {
 	const struct config_key *key;
 	const struct config_event *event;
@@ -36,6 +38,23 @@ config_number(const char *text, uint64_t *ret_number)
 		return -ERANGE;
 	*ret_number = number;
 	return 0;
+}
+
+int
+config_number_of_width(const char *text, enum config_width width, uint64_t *ret_number)
+{
+	const bool wraps = width == CONFIG_U64 && text[0] == '-';
+	const int r = config_number(text + wraps, ret_number);
+
+	if (r == 0 && wraps)
+		*ret_number = -*ret_number;
+	return r;
+}
+
+bool
+config_means_default(const struct config_key *key, uint64_t number)
+{
+	return (key->is & CONFIG_WIDE) != 0 && key->min > 0 && number == 0;
 }
 
 bool
@@ -93,11 +112,42 @@ unit_cut(struct config *config, const struct target *t, char *value)
 static void
 refuse(const struct target *t, const char *allowed)
 {
-	const bool lenient = (t->key->is & CONFIG_LENIENT) != 0;
+	const struct config_event *event = t->event;
 
-	config_report(t->reports, lenient ? CONFIG_WARNING : CONFIG_ERROR, t->file, t->event->line,
-	    "%s.%s: '%.100s' is not allowed%s; allowed: %s", t->event->section, t->event->key,
-	    t->event->value, lenient ? ", so the line has no effect" : "", allowed);
+	if ((t->key->is & CONFIG_LENIENT) != 0)
+		config_tolerate(t->reports, t->file, event->line, "%s.%s: '%.100s' is not allowed, "
+		    "so the line has no effect; allowed: %s", event->section, event->key,
+		    event->value, allowed);
+	else
+		config_report(t->reports, CONFIG_ERROR, t->file, event->line, "%s.%s: '%.100s' is "
+		    "not allowed; allowed: %s", event->section, event->key, event->value, allowed);
+}
+
+/* Takes a number outside of the key's range if Corosync 3 does.  Returns whether it did. */
+static bool
+wide_number_set(const struct target *t, uint64_t number, uint64_t *at)
+{
+	const struct config_key *key = t->key;
+	const bool is_short_time = key->type == CONFIG_MS && number < key->min;
+
+	if (config_means_default(key, number)) {
+		*at = key->initial;
+		config_tolerate(t->reports, t->file, t->event->line, "%s.%s: 0 means the default, "
+		    "as in Corosync 3; delete the line", t->event->section, key->key);
+		return true;
+	}
+	/* The minimum applies to the sum with token_coefficient, which finish.c checks. */
+	if (is_short_time && strcmp(key->key, "token") == 0) {
+		*at = number;
+		return true;
+	}
+	if ((key->is & CONFIG_WIDE) == 0 || number > config_width_max(key->width) || is_short_time)
+		return false;
+	*at = number < CONFIG_UNSET ? number : key->max;
+	config_tolerate(t->reports, t->file, t->event->line, "%s.%s: '%.100s' is accepted only "
+	    "because Corosync 3 accepts it; use a number from %" PRIu64 " to %" PRIu64 "%s",
+	    t->event->section, key->key, t->value, key->min, key->max, unit_name(key->type));
+	return true;
 }
 
 static void
@@ -107,12 +157,14 @@ number_set(const struct target *t, uint64_t *at)
 	const char *unit = unit_name(key->type);
 	char allowed[CONFIG_TEXT_MAX];
 	uint64_t number;
-	int r = config_number(t->value, &number);
+	int r = config_number_of_width(t->value, key->width, &number);
 
-	if (r == 0 && number >= key->min && number <= key->max) {
+	if (r == 0 && number >= key->min && number <= key->max && t->value[0] != '-') {
 		*at = number;
 		return;
 	}
+	if (r == 0 && wide_number_set(t, number, at))
+		return;
 	if (r == 0 && key->type == CONFIG_SIZE_NEAR) {
 		*at = number < key->min ? key->min : key->max;
 		config_report(t->reports, CONFIG_NOTE, t->file, t->event->line,
@@ -209,13 +261,15 @@ looks_commented(const char *value)
 static void
 text_set(const struct target *t, char *at)
 {
-	size_t len;
+	const size_t len = strlen(t->value);
 
-	if (strlen(t->value) >= CONFIG_TEXT_MAX) {
+	if (len >= CONFIG_TEXT_MAX && (t->key->is & CONFIG_CUT) == 0) {
 		refuse(t, "at most 255 characters");
 		return;
 	}
-	len = strlen(t->value);
+	if (len >= CONFIG_TEXT_MAX)
+		config_tolerate(t->reports, t->file, t->event->line, "%s.%s: only the first 255 "
+		    "characters are used", t->event->section, t->event->key);
 	if (t->key->type == CONFIG_TEXT && len > 0 && t->value[len - 1] == ';')
 		config_report(t->reports, CONFIG_WARNING, t->file, t->event->line,
 		    "%s.%s: '%.100s': the ';' is part of the value", t->event->section,
@@ -225,6 +279,12 @@ text_set(const struct target *t, char *at)
 		    "%s.%s: '%.100s': '#' and what follows is part of the value; a comment has a "
 		    "line of its own", t->event->section, t->event->key, t->value);
 	(void) snprintf(at, CONFIG_TEXT_MAX, "%s", t->value);
+}
+
+static bool
+is_bind(const struct config_key *key)
+{
+	return key->scope == CONFIG_SCOPE_LINK && key->offset == offsetof(struct config_link, bind);
 }
 
 /* links.c reports a wrong address of an interface section or of a further link, because the link
@@ -237,8 +297,11 @@ address_refuse(const struct target *t, void *base, const char *allowed)
 	if ((t->key->is & CONFIG_LENIENT) != 0) {
 		(void) snprintf((char *) base + t->key->offset, CONFIG_TEXT_MAX, "%s", t->value);
 	} else if (t->key->scope == CONFIG_SCOPE_LINK) {
-		link->refused_line = t->event->line;
-		(void) snprintf(link->refused, sizeof link->refused, "totem.interface.%s: '%.100s' "
+		struct config_refusal *refusal = is_bind(t->key) ? &link->bind_refusal
+		    : &link->multicast_refusal;
+
+		refusal->line = t->event->line;
+		(void) snprintf(refusal->text, sizeof refusal->text, "totem.interface.%s: '%.100s' "
 		    "is not allowed; allowed: %.150s", t->key->key, t->event->value, allowed);
 	} else {
 		refuse(t, allowed);
@@ -263,10 +326,17 @@ address_set(const struct target *t, void *base)
 		address_refuse(t, base, allowed);
 		return;
 	}
-	if (why != NULL)
-		config_report(t->reports, CONFIG_NOTE, t->file, t->event->line,
-		    "%s.%s: '%.100s' is read as %s: %s", t->event->section, t->event->key,
-		    t->value, address, why);
+	if (is_bind(t->key) && config_address_is_wildcard(address)) {
+		address_refuse(t, base, "an IPv4 or IPv6 address (this one stands for every "
+		    "address of a machine)");
+		return;
+	}
+	if (config_address_is_archaic(t->value))
+		config_tolerate(t->reports, t->file, t->event->line, READ_AS, t->event->section,
+		    t->event->key, t->value, address, why);
+	else if (why != NULL)
+		config_report(t->reports, CONFIG_NOTE, t->file, t->event->line, READ_AS,
+		    t->event->section, t->event->key, t->value, address, why);
 	(void) snprintf(at, CONFIG_TEXT_MAX, "%s", address);
 }
 
@@ -292,8 +362,8 @@ account_add(const struct target *t, struct config *config)
 	if (number < UINT32_MAX && ids->count < CONFIG_IDS_MAX)
 		ids->id[ids->count++] = (uint32_t) number;
 	else
-		refuse(t, is_user ? "a user's name or number, 64 of them"
-		    : "a group's name or number, 64 of them");
+		refuse(t, is_user ? "a user's name or number, 4096 of them"
+		    : "a group's name or number, 4096 of them");
 }
 
 /* An empty value of these asks for nothing: templates write such lines for unset variables. */

@@ -49,8 +49,7 @@ totem_config_fill(struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
 		totem->seed = totem->incarnation ^ (uint64_t) getpid();
 	totem->ring_seq_floor = d->ring_seq_floor;
 	totem->frame_bytes_max = frame_bytes_max;
-	if (config->window_count != CONFIG_UNSET)
-		totem->window_frames_max = (uint32_t) config->window_count;
+	totem->window_frames_max = config_window_in_use(config);
 	totem->learn_peers = config->node_count == 0 || !config->block_unlisted;
 	totem->timing = config_timing_in_use(config, /* is_patient= */ false);
 	totem->stores_holders = d->config.quorum_provider[0] != '\0';

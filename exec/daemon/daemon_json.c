@@ -231,6 +231,7 @@ daemon_json_print(struct daemon *d, bool starts, bool compares)
 		(void) printf("%s{\"kind\": \"%s\", \"text\": ", i > 0 ? ", " : "",
 		    kinds[d->reports.report[i].kind]);
 		string_print(d->reports.report[i].text);
+		(void) fputs(d->reports.report[i].is_invalid ? ", \"invalid\": true" : "", stdout);
 		(void) putchar('}');
 	}
 	(void) fputs("], \"nodeids\": [", stdout);

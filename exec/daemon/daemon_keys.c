@@ -56,17 +56,18 @@ item_store(void *store, const struct config_item *item)
 /* Settings that have no effect are shown as they are in the file, or with the defaults of the 3.x
  * generation, because programs that check the configuration of a cluster compare them. */
 static uint32_t
-ignored_number(struct kv *store, const char *key, uint32_t number)
+ignored_number(struct kv *store, const char *key, uint32_t initial)
 {
 	struct cs_value value;
+	uint32_t number = 0;
 
 	if (kv_get(store, key, &value) < 0)
-		return number;
+		return initial;
 	if (value.type == CS_VALUE_UINT32)
 		memcpy(&number, value.data, sizeof number);
 	else if (value.type == CS_VALUE_STRING && strncasecmp(value.data, "yes", value.len) == 0)
 		number = 1;
-	return number;
+	return number != 0 ? number : initial;
 }
 
 /* The value in use, whether the file gives it or not.  CONFIG_UNSET: it is not shown. */

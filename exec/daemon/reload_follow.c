@@ -46,6 +46,7 @@ reload_settings_take(struct reload *reload, const struct config *next)
 	nodes_change(d, next);
 	daemon_links_apply(d);
 	daemon_timing_apply(d);
+	totem_window_set(shell_totem(d->shell), config_window_in_use(next));
 	log_change();
 }
 
@@ -147,6 +148,13 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 	subsystems_take(reload, config, reports);
 }
 
+static bool
+paths_absolute(const struct daemon *d, struct config *config)
+{
+	return daemon_path_absolute(d, config->log.logfile, sizeof config->log.logfile) == 0
+	    && daemon_path_absolute(d, config->keyfile, sizeof config->keyfile) == 0;
+}
+
 static void
 follow(void *argument)
 {
@@ -172,8 +180,7 @@ follow(void *argument)
 		config_finish_timing(next, SOURCE, &reports);
 	if (reports.error_count == 0)
 		config_finish_logging(next, SOURCE, &reports);
-	if (reports.error_count == 0
-	    && daemon_path_absolute(d, next->log.logfile, sizeof next->log.logfile) == 0)
+	if (reports.error_count == 0 && paths_absolute(d, next))
 		reload_settings_take(reload, next);
 	for (size_t i = 0; i < reports.count; i++) {
 		if (reports.report[i].kind == CONFIG_ERROR)

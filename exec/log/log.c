@@ -105,7 +105,8 @@ subsys_configure(struct subsys *s)
 		file = system = debug;
 	s->to_memory = (int) own_or(own.blackbox_priority, all->blackbox_priority);
 	s->to_stderr = log_state.foreground && own_or(own.to_stderr, all->to_stderr) ? file : -1;
-	s->to_logfile = own_or(own.to_logfile, all->to_logfile) ? file : -1;
+	s->to_logfile = all->logfile[0] != '\0' && own_or(own.to_logfile, all->to_logfile)
+	    ? file : -1;
 	s->to_syslog = own_or(own.to_syslog, all->to_syslog) ? system : -1;
 }
 

@@ -25,6 +25,7 @@ EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_cryp
 unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
 	test/unit/test_config_keys test/unit/test_config_parse test/unit/test_config_styles \
 	test/unit/test_config_links test/unit/test_checksum test/unit/test_thread \
+	test/unit/test_config_tolerated \
 	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
 	test/unit/test_cpg_bypass test/unit/test_cpg_message \
 	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
@@ -83,6 +84,7 @@ test_unit_test_config_keys_LDADD = $(core_test_libs)
 test_unit_test_config_parse_LDADD = $(core_test_libs)
 test_unit_test_config_styles_LDADD = $(core_test_libs)
 test_unit_test_config_links_LDADD = $(core_test_libs)
+test_unit_test_config_tolerated_LDADD = $(core_test_libs)
 test_unit_test_config_values_LDADD = $(core_test_libs)
 unit_scripts += test/unit/test_lists.sh
 EXTRA_DIST += test/unit/lists

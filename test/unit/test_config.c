@@ -99,7 +99,7 @@ START_TEST(table_is_sound)
 }
 END_TEST
 
-/* For each number in use, both limits are accepted, and the next values beyond them are refused. */
+/* For each number in use, both limits are accepted, and the values beyond them are reported. */
 START_TEST(table_limits_hold)
 {
 	for (size_t i = 0; i < config_key_count; i++) {
@@ -114,7 +114,8 @@ START_TEST(table_limits_hold)
 		/* Messages about comparisons with other values have no quotes, so they do not
 		 * match. */
 		(void) snprintf(part, sizeof part, "t.conf:3: totem.%s: '", key->key);
-		(void) snprintf(least, sizeof least, "t.conf:3: totem.%s: The ", key->key);
+		(void) snprintf(least, sizeof least, "t.conf:3: totem.%s: %s", key->key,
+		    key->type == CONFIG_MS ? "The " : "0 means");
 		for (int which = 0; which < 4; which++) {
 			bool good = which < 2;
 			uint64_t value = which % 2 == 0 ? key->min : key->max;
@@ -367,9 +368,9 @@ START_TEST(impossible_nodes)
 	    " nodeid: 1\n }\n node {\n ring0_addr: b\n nodeid: 1\n }\n node {\n nodeid: 4\n }\n"
 	    " node {\n ring0_addr: fd00::1\n }\n node {\n ring0_addr: a\n nodeid: 5\n }\n}\n");
 	expect(CONFIG_ERROR, "is the id of the node at line");
-	expect(CONFIG_ERROR, "ring0_addr is missing");
+	expect(CONFIG_WARNING, "node 4 has no usable address");
 	expect(CONFIG_ERROR, "nodeid is missing for 'fd00::1'");
-	expect(CONFIG_ERROR, "nodes on one machine need a port of their own");
+	expect(CONFIG_WARNING, "nodes on one machine need a port of their own");
 	expect(CONFIG_WARNING, "totem.nodeid: 9 has no effect: it is not in the node list");
 	read_config("totem {\n version: 2\n}\n");
 	expect(CONFIG_ERROR, "there is no node list");
@@ -395,7 +396,7 @@ END_TEST
 
 START_TEST(addresses_mistyped)
 {
-	static const char *const bad[] = { "127.0.0.999", "10.0.0", "1", "10.0.0.1:5405", "::g",
+	static const char *const bad[] = { "127.0.0.999", "10.0.0.09", "10.0.0.1:5405", "::g",
 	    "0.0.0.0", "::", "[ff02::1]", "239.1.1.1", "255.255.255.255" };
 	static const char *const good[] = { "10.0.0.3", "::1", "fe80::1%eth0", "n1", "1.a",
 	    "3com" };
@@ -406,7 +407,7 @@ START_TEST(addresses_mistyped)
 		    " nodeid: 1\n ring0_addr: %s\n }\n}\n", bad[i]);
 		read_config(text);
 		ck_assert_uint_eq(reports.error_count, 1);
-		expect(CONFIG_ERROR, "t.conf:7: nodelist.node.ring0_addr: '");
+		ck_assert_ptr_nonnull(report_with("nodelist.node.ring0_addr: '"));
 	}
 	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
 		(void) snprintf(text, sizeof text, "totem {\n version: 2\n}\nnodelist {\n node {\n"
@@ -548,12 +549,11 @@ START_TEST(timing_checked)
 	expect(CONFIG_ERROR, "t.conf:4: totem.join: 1300 ms is not allowed; allowed: at most 1.2 *"
 	    " token (1200 ms)");
 	read_totem("token: 1000\ntoken_retransmit: 1000");
-	expect(CONFIG_ERROR, "t.conf:4: Not appropriate token or"
-	    " token_retransmits_before_loss_const");
+	expect(CONFIG_WARNING, "t.conf:4: totem.token_retransmit: 1000 ms is accepted only");
 	read_totem("heartbeat_interval: 400");
 	expect(CONFIG_ERROR, "at least twice heartbeat_interval");
 	read_config("totem {\nversion: 2\n}\n" LIST "logging {\nto_logfile: yes\n}\n");
-	expect(CONFIG_ERROR, "t.conf:15: logging.logfile is missing");
+	expect(CONFIG_WARNING, "t.conf:15: logging.logfile is missing");
 	read_totem("silence_timeout: 6601");
 	expect(CONFIG_WARNING, "from token plus consensus (6600 ms)");
 	read_totem("silence_timeout: 5000");

@@ -86,6 +86,8 @@ START_TEST(syntax_habits)
 }
 END_TEST
 
+#define TIMES_8(text) text text text text text text text text
+
 START_TEST(syntax_errors_name_the_line)
 {
 	static const struct {
@@ -104,11 +106,11 @@ START_TEST(syntax_errors_name_the_line)
 		{ "a\nb\n{\n}\n", "neither", 1 },
 		{ "a {\n}\nb\n", "neither", 3 },
 		{ "{\n}\n", "has no name", 1 },
-		{ "a {\n: 3\n}\n", "has no name", 2 },
+		{ "a {\n}\n: 3\n", "has no name", 3 },
 		{ "a b {\n}\n", "without blanks", 1 },
 		{ "a {\nk\303\266y: 1\n}\n", "ASCII characters", 2 },
-		{ "a {\nkey: \001\n}\n", "has a control character", 2 },
-		{ "a{\na{\na{\na{\na{\na{\na{\na{\na{\n", "are nested deeper", 9 },
+		{ TIMES_8(TIMES_8("a{a{\n")) "a{\n", "are nested deeper", 65 },
+		{ TIMES_8(TIMES_8(TIMES_8("abcde") "{\n")), "are too long", 50 },
 	};
 	struct config_syntax_error error;
 	struct seen seen;

@@ -136,7 +136,7 @@ START_TEST(addresses)
 	};
 	static const char *const bad[] = { "10.0.0.0/24", "fd00::/64", "10.0.0.7/33", "[10.0.0.7]",
 	    "10.0.0.7/24/24", "node7/24", "10.0.0.7:5405", "[fd00::7]:5405", "node 7", "a@b",
-	    "http://node7", "10.0.0", "$NODE", "<node7>" };
+	    "http://node7", "10.0.0.08", "$NODE", "<node7>" };
 
 	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
 		read_file("", good[i].text);

@@ -293,12 +293,38 @@ START_TEST(the_table_says_what_needs_a_restart)
 	NEEDS(RELOAD, "totem.crypto_hash", "", "sha256");
 	next->link[0].port = next->window_count = 7;
 	NEEDS(STOP, "totem.interface.0.mcastport", "", "7");
-	NEEDS(RESTART, "totem.window_size", "", "7");
+	NEEDS(RELOAD, "totem.window_size", "", "7");
+	next->netmtu = 1400;
+	NEEDS(RESTART, "totem.netmtu", "", "1400");
 	NEEDS(RESTART_FIRST, "quorum.auto_tie_breaker_node", "", "2");
 	next->client_grace_ms++;
 	NEEDS(RESTART, "system.client_grace", "", "2001");
 	NEEDS(RELOAD, "quorum.wait_for_all", "", "0");
 	NEEDS(RESTART, "quorum.wait_for_all", "", "1");
+	free(now);
+	free(next);
+}
+END_TEST
+
+/* Each reloadable key of the root takes its new value, whether it is a number or a text. */
+START_TEST(a_reload_takes_each_reloadable_key)
+{
+	struct config *now = calloc(1, sizeof *now), *next = malloc(sizeof *next);
+	size_t text_count = 0;
+
+	memset(next, 'x', sizeof *next);
+	config_change_take(now, next);
+	for (const struct config_key *row = config_keys; row < config_keys + config_key_count;
+	    row++) {
+		const bool is_text = config_type_is_text(row->type);
+
+		if (row->scope != CONFIG_SCOPE_ROOT || (row->is & CONFIG_RELOAD) == 0)
+			continue;
+		text_count += is_text;
+		ck_assert_mem_eq((char *) now + row->offset, (char *) next + row->offset,
+		    is_text ? CONFIG_TEXT_MAX : sizeof(uint64_t));
+	}
+	ck_assert_uint_gt(text_count, 0);
 	free(now);
 	free(next);
 }
@@ -468,6 +494,7 @@ main(void)
 	tcase_add_test(tc, a_removed_node_knows_it);
 	tcase_add_test(tc, the_table_says_what_needs_a_restart);
 	tcase_add_test(tc, the_table_says_what_is_common);
+	tcase_add_test(tc, a_reload_takes_each_reloadable_key);
 	tcase_add_test(tc, a_look_at_the_file_keeps_no_second_key);
 	tcase_add_loop_test(tc, a_replaced_request_has_no_result, 0, 3);
 	srunner_run_all(runner, CK_ENV);

@@ -121,9 +121,21 @@ class Settings:
         text.append("nodelist", [line for node in nodes for line in node.lines()])
         text.assign("quorum.two_node", "1" if two_node else None)
         result = cls(host, text.text)
+        result._validity_check([])
         if result.keys.get("totem.cluster_name") != name or result.nodes != nodes:
             raise Failure(f"The name {name!r} cannot be written into corosync.conf as it is.")
         return result
+
+    def _invalid(self) -> list[str]:
+        """Returns the warnings about invalid settings, without their line numbers."""
+        return [re.sub(r" at line \d+", "", report["text"])
+                for report in self.said.get("reports", []) if report.get("invalid")]
+
+    def _validity_check(self, known: list[str]) -> None:
+        """The daemon runs with the invalid settings of Corosync 3, but no command adds one."""
+        for text in self._invalid():
+            if text not in known:
+                raise Failure(f"The daemon would warn: {text}")
 
     def flat(self) -> dict[str, str]:
         return {**{key: value for key, value in self.keys.items() if not OWN_KEYS.fullmatch(key)},
@@ -312,6 +324,7 @@ class Settings:
             return self
         self._put(text, "totem.config_version", str(self.version + 1))
         result = Settings(self.host, text.text, members=self.members)
+        result._validity_check(self._invalid())
         meant = tuple(f"{key}." for key in [*changes, "totem.config_version"])
         wrong = [key for key, _ in self.all.items() ^ result.all.items()
                  if not f"{key}.".startswith(meant) and not key.endswith(".subsys")]
@@ -350,6 +363,7 @@ class Settings:
         for key, value in changes.items():
             self._put(text, key, value)
         result = Settings(self.host, text.text)
+        result._validity_check(self._invalid())
         keys = {key: value for key, value in self.keys.items()
                 if not f"{key}.".startswith(tuple(f"{changed}." for changed in changes))}
         keys.update((key, value) for key, value in changes.items() if value is not None)
