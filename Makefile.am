@@ -60,6 +60,7 @@ include test/mutants/local.mk
 include test/fault/local.mk
 include test/cluster/local.mk
 include test/answers/local.mk
+include test/dropin/local.mk
 include test/twin/local.mk
 include test/foreign/local.mk
 include test/guest/local.mk
