@@ -251,14 +251,14 @@ class Site:
         return seen
 
     def votes_await(self, product):
-        """The votes follow the membership a moment later, so this waits for both nodes' votes."""
-        for _ in range(20):
+        """Waits for both nodes' votes, which can follow the membership by a failure timeout."""
+        for _ in range(40):
             output = self.nodes[0].run(product, "corosync-quorumtool", "-s", "-i")[1]
             votes = dict(re.findall(r"^(Node ID|Nodes|Expected votes|Total votes|Quorum|Flags):"
                                     r" *(.*?) *(?:Activity blocked)?$", output, re.M))
             if votes.get("Nodes", "2") == "2":
                 break
-            time.sleep(0.25)
+            time.sleep(0.5)
         # The first quorum of new nodes waits for the absent one, which the guide explains.
         return {name: value.replace("Quorate", "").strip() for name, value in votes.items()}
 
