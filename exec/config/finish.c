@@ -147,7 +147,8 @@ config_long_silence_ms(const struct config *config)
 	    config->survived_ms);
 }
 
-/* The ring gets a count only within the range that it is tested with.  Corosync 3 accepts more. */
+/* Clamps a count to the range in which the ring is tested.  Corosync 3 accepts values outside of
+ * that range. */
 static uint32_t
 count_in_range(const char *name, uint64_t count)
 {
@@ -296,8 +297,9 @@ token_set(struct config *config, const char *file, struct config_reports *report
 		    config->token_ms, total_ms, TOKEN_MS_MIN);
 }
 
-/* Corosync 3 refuses every file whose retransmission time comes out too short.  Released versions
- * raised that time instead, but only for a token and a count within their ranges. */
+/* Derives the retransmission time, and raises it to 30 ms if necessary.  If `token` or the
+ * retransmit count is out of range, a shorter time is an error, as in Corosync 3.  Otherwise only a
+ * token timeout of 30 ms is an error, as in our earlier releases. */
 static void
 retransmit_derive(struct config *config, const char *file, struct config_reports *reports)
 {

@@ -127,7 +127,7 @@ has_node_list(const struct config *config)
 	return config->node_count > 0 && !config->nodes[0].member;
 }
 
-/* Corosync 3 skips such a section, but refuses it with multicast. */
+/* Reports a section for a link above 7.  Corosync 3 skips it, but refuses it with multicast. */
 static void
 surplus_section_report(const struct checking *c, const struct config_link *section)
 {
@@ -247,8 +247,8 @@ family_check(const struct checking *c, uint32_t link, const char *key, const cha
 		link_fault(c, link, c->config->link[link].line, "totem.interface.%s: %s", key, why);
 }
 
-/* Corosync 3 runs with such a setting.  It has no multicast on further links, so those stay down as
- * with any other fault. */
+/* Reports an invalid multicast setting that Corosync 3 accepts.  On link 0 this is only a warning.
+ * Any other link is disabled, since Corosync 3 uses multicast only on link 0. */
 static void
 multicast_fault(const struct checking *c, uint32_t number, const char *text)
 {
@@ -302,7 +302,7 @@ multicast_keys_note(const struct checking *c, const struct config_link *link)
 		    "has no effect: it is for multicast, transport udp", key);
 }
 
-/* The node list has the addresses, so Corosync 3 does not even read bindnetaddr. */
+/* With a node list, an invalid bindnetaddr is only a warning, because Corosync 3 ignores it. */
 static void
 unused_bind_check(const struct checking *c, const struct config_link *link)
 {

@@ -75,8 +75,9 @@ node_compare(const void *a, const void *b)
 	return x->node_id < y->node_id ? -1 : x->node_id > y->node_id;
 }
 
-/* Corosync 3 runs with an entry that only reserves the id and the votes of a node.  It refuses a
- * list in which no node can be reached, an entry without an id, and an empty address. */
+/* Reports a node without a usable address.  Corosync 3 runs with such an entry, which reserves an
+ * id and votes.  It is an error, as there, if the entry has no id or an empty address, or if no
+ * node has an address. */
 static void
 unreachable_report(const struct config *config, struct config_node *node, const char *file,
     struct config_reports *reports)
@@ -105,7 +106,8 @@ placeholder_drop(struct config_node *node, const char *file, struct config_repor
 	node->is_placeholder = true;
 }
 
-/* With multicast, Corosync 3 asks the resolver for IPv4, which unwraps such an address. */
+/* Turns an address such as ::ffff:10.0.0.1 into an IPv4 address.  Corosync 3 does that for
+ * multicast. */
 static void
 mapped_address_unwrap(const struct config *config, struct config_node *node)
 {
@@ -223,7 +225,8 @@ is_repeated(const struct config_node *earlier, size_t count, const struct config
 	return false;
 }
 
-/* A template that is applied twice writes two equal node lists, and Corosync 3 runs with them. */
+/* Drops the nodes that a second node list repeats.  Applying a template twice writes such a list,
+ * and Corosync 3 runs with it. */
 static void
 repetitions_drop(struct config *config, const char *file, struct config_reports *reports)
 {

@@ -238,7 +238,8 @@ whole_store_within(const struct recorder_config *config, uint64_t limit_ns)
 		(void) dup2(fds[1], STDIN_FILENO);
 		(void) close_range(STDOUT_FILENO, ~0u, 0);
 		r = whole_store(config);
-		/* Without a record of its own, this is the command that follows a crash. */
+		/* A process without a mapped flight record is "corosync --ended", which systemd
+		 * runs after a crash.  It writes the note for the daemon. */
 		if (recorder_head() == NULL)
 			notes_update(config, 0);
 		_exit(write(STDIN_FILENO, &r, sizeof r) == sizeof r ? 0 : 1);

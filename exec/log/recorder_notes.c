@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Leaves a note in the state directory for each stored run that did not end in order.
+ * Leaves a note in the state directory for each stored run that did not exit cleanly.
  *
  * "crm report" calls corosync-blackbox only if that directory has a regular file with "fdata" in
  * its name, whose modification time lies in the period of the report.  So a note has the time of
@@ -41,7 +41,7 @@ note_write(const struct recorder_config *config, const struct cs_record_head *he
 	const struct timespec end = clock_timespec(end_wall_ns);
 	char path[PATH_MAX], text[160];
 	const int len = snprintf(text, sizeof text, "The daemon with the process id %" PRIu32
-	    " did not end in order.  corosync-blackbox prints its last events.\n", head->pid);
+	    " did not exit cleanly.  corosync-blackbox prints its last events.\n", head->pid);
 	const int fd = open(note_path(config, head, path), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC,
 	    0600);
 
@@ -52,7 +52,8 @@ note_write(const struct recorder_config *config, const struct cs_record_head *he
 	(void) close(fd);
 }
 
-/* Gives the run with this number its note if it needs one.  Returns its start, or else 0. */
+/* Writes the missing note if this run did not exit cleanly.  Returns the start time of such a run,
+ * or 0 if the run exited cleanly or cannot be read. */
 static uint64_t
 note_ensure(const struct recorder_config *config, unsigned int number)
 {

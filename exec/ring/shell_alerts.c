@@ -60,7 +60,7 @@ pause_say(struct shell *shell, uint64_t now_ns, uint64_t late_ns)
 	    (double) threshold_ns / (double) MS_NS);
 }
 
-/* The released line of token_watch.c is a warning, and that of Corosync 3 is a notice. */
+/* token_watch.c logs a late token as a warning.  This function adds Corosync 3's notice. */
 static void
 token_say(struct shell *shell, uint64_t now_ns)
 {
@@ -88,8 +88,8 @@ shell_alerts_turn(struct shell *shell, uint64_t now_ns)
 
 /* --- the membership --- */
 
-/* The released lines of shell_log.c are warnings, and that of Corosync 3 is a notice.  It goes on
- * with a token timeout and a wait for consensus there, which would not be true here. */
+/* shell_log.c logs this event as a warning.  This function adds Corosync 3's notice, but omits its
+ * end, which names a token timeout and a consensus wait that do not apply here. */
 static void
 failure_say(struct shell *shell)
 {
@@ -143,7 +143,7 @@ void
 shell_alerts_configuration(struct shell *shell, const struct totem_configuration *config)
 {
 	struct shell_alerts *alerts = &shell->tally.alerts;
-	/* A node that no other one accepts forms one ring of itself after the other. */
+	/* A node that no peer accepts forms single-node rings repeatedly.  They are not logged. */
 	const bool stays_alone = config->member_count == 1 && shell->previous_count == 1;
 
 	if (config->kind != TOTEM_REGULAR)

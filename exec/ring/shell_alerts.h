@@ -42,8 +42,9 @@ struct shell_alerts {
 	uint64_t list_full_ns, pause_full_ns, token_full_ns, failure_full_ns, mtu_full_ns;
 };
 
-/* A token bucket.  Checks count the lines of an incident, so a burst must pass whole.  `*full_ns`
- * begins as 0, and is the time from which a whole burst is allowed again. */
+/* Limits the log rate with a token bucket.  Monitoring tools count the lines of an incident, so a
+ * whole burst passes at once.  `*full_ns` starts at 0, and is the time when the bucket is full
+ * again. */
 static inline bool
 alert_is_due(uint64_t *full_ns, uint64_t now_ns)
 {

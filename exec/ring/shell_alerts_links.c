@@ -17,7 +17,8 @@
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
-#define MTU_STEADY_NS	(2 * SEC_NS)	/* The search for a path's MTU passes other sizes. */
+/* An MTU is logged once it has been stable this long, because discovery tries other sizes. */
+#define MTU_STEADY_NS	(2 * SEC_NS)
 
 static struct alert_peer *
 peer_find(struct shell_alerts *alerts, uint32_t node_id)
@@ -28,7 +29,8 @@ peer_find(struct shell_alerts *alerts, uint32_t node_id)
 	return NULL;
 }
 
-/* A full table gives up a former member.  There is one, because this node needs no entry. */
+/* If the table is full, this reuses the entry of a former member.  One exists, because the local
+ * node needs no entry. */
 static struct alert_peer *
 peer_add(struct shell_alerts *alerts, uint32_t node_id)
 {
@@ -85,7 +87,7 @@ silence_limit_ns(const struct shell *shell)
 	return MAX(shell->config.totem.timing.token_ns / 2, shell->tally.history.probed_ns);
 }
 
-/* The token vouches for each member that it does not bypass. */
+/* Receiving the token proves that every member is alive, except a bypassed one. */
 static bool
 member_is_silent(const struct shell *shell, uint32_t node_id, uint64_t now_ns)
 {
@@ -105,7 +107,8 @@ peer_is_unreachable(const struct shell *shell, const struct alert_peer *peer, ui
 	return peer->has_failed || !totem_hears(shell->totem, now_ns, peer->node_id);
 }
 
-/* A link is up only after a new answer, because totem presumes that of a returning node's links. */
+/* Reports a link as up only after a new probe reply, because totem assumes that the links of a
+ * returning node are up. */
 static void
 path_look(struct shell *shell, struct alert_peer *peer, uint32_t link, uint64_t now_ns)
 {
@@ -251,10 +254,11 @@ alerts_links_turn(struct shell *shell, uint64_t now_ns, uint64_t late_ns)
 	struct shell_alerts *alerts = &shell->tally.alerts;
 	uint8_t open = 0;
 
-	/* The members do not answer a node that has left. */
+	/* After this node has left the ring, its peers stop answering although the links work. */
 	if (totem_state(shell->totem) == TOTEM_IDLE)
 		return;
-	/* A node that did not listen accuses nobody. */
+	/* This process was paused and could not receive.  The silence timers restart, so that it
+	 * does not report its peers' links as down. */
 	if (late_ns > silence_limit_ns(shell) / 4)
 		alerts->awake_ns = now_ns;
 	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++)

@@ -20,14 +20,14 @@ struct totem_timing {
 	uint64_t merge_ns;		/* time between two searches for nodes outside our ring */
 	uint64_t heartbeat_ns;		/* each member is confirmed at least so often */
 	uint64_t silence_ns;		/* a member that was silent for so long is suspected */
-	uint64_t long_silence_ns;	/* the same while silences are announced; 0: no longer */
+	uint64_t long_silence_ns;	/* the extended timeout; 0: it is `silence_ns` */
 	uint64_t probe_ns;		/* time between two probes of a suspect */
-	uint32_t probe_count;		/* after so many unanswered probes a suspect is given up */
+	uint32_t probe_count;		/* after so many unanswered probes a suspect is excluded */
 	/* rotations without a change before the token rests; at least 2 */
 	uint32_t idle_rotations;
-	/* rotations without progress of a member before it is given up */
+	/* rotations without progress of a member before it is excluded */
 	uint32_t fail_recv_rotations;
-	bool ignores_closed_port;	/* it excludes no member sooner than silence does */
+	bool ignores_closed_port;	/* a closed port excludes nobody before the timeout */
 	bool announced;			/* silences are expected now, and count in no statistics */
 };
 
@@ -37,6 +37,6 @@ struct totem_timing totem_timing_default(size_t node_count);
 /* Returns the default time between heartbeats when members are suspected after `silence_ns`.
  * Several heartbeats fit into that time, since some may be lost or late. */
 uint64_t totem_heartbeat_default(uint64_t silence_ns);
-/* Returns the time from the last confirmation of a member until it is given up. */
+/* Returns the time from the last confirmation of a member until it is excluded. */
 uint64_t totem_verdict_ns(const struct totem_timing *timing);
 #endif

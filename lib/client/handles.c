@@ -58,7 +58,8 @@ slot_has(const struct client_slot *slot, uint64_t state, uint64_t handle)
 	return state >> 32 == handle >> 32 && slot_is_ours(slot, state);
 }
 
-/* False: the state was not `*state`, which now has the present one. */
+/* Compares and swaps the state.  On failure, it returns false and stores the current state in
+ * `*state`. */
 static bool
 slot_change(struct client_slot *slot, uint64_t *state, uint64_t next)
 {

@@ -105,7 +105,8 @@ client_free(void *memory)
 
 /* --- handles in use --- */
 
-/* The count grows first, so that a handler does not take the same element. */
+/* The count is incremented before the object is stored, so that a signal handler cannot use the
+ * same element. */
 bool
 client_enter(const void *object)
 {

@@ -29,7 +29,7 @@ signals_scope_end(const int *scope)
 	signals_resume();
 }
 
-/* After this declaration, handlers run only behind the enclosing block. */
+/* Defers signal handlers from this declaration until the enclosing block ends. */
 #define SIGNALS_DEFER const int signals_scope __attribute__((cleanup(signals_scope_end), unused)) \
 	= (signals_defer(), 0)
 

@@ -116,8 +116,8 @@ cfg_judge_age(const struct cfg_pair *pair)
 	return their_version > cfg_list_version(pair->used) ? -1 : 0;
 }
 
-/* Some tools write the file and reload on one host after the other.  Their users must learn that
- * the refusal needs no repair.  That is not so if the other file is the older one. */
+/* Appends a hint to `why` if the other node still has the file that it has loaded.  Some tools
+ * update and reload one host at a time, so the reload fails until all hosts have the file. */
 void
 cfg_judge_explain(const struct cfg_pair *pair, uint32_t own_id, char why[CFG_TEXT_MAX])
 {

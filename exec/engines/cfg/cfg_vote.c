@@ -29,7 +29,7 @@ cfg_vote_refuse(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 void
 cfg_vote_agree(struct cfg *cfg)
 {
-	/* The asking node has accepted its key before. */
+	/* The node that requested the reload has already called cfg_key_accept(). */
 	const bool is_asker = cfg->reload.round.asker == cfg->ops->node_id(cfg->host);
 
 	if (is_asker || cfg_key_accept(cfg))

@@ -60,8 +60,9 @@ vq_master_wins(const struct vq_side *side, const struct vq_voters *voters, uint3
 struct vq_verdict
 vq_quorum_decide(const struct vq_side *side, const struct vq_voters *voters)
 {
-	/* A majority remains one wherever the tie breaker has moved, but not after voters were
-	 * removed.  So `all` may include members that lost their disks where `sure` does not. */
+	/* A member that lost its disk may have forgotten a change.  A moved tie breaker cannot
+	 * invalidate a majority, but removed voters can.  So `all` may count such a member when
+	 * `sure` does not. */
 	const uint32_t harmful = side->changes_voters ? VQ_FORGETTABLE : VQ_SHRINKS;
 	const struct vq_tally all = vq_tally_make(side, voters,
 	    vq_may_have_forgotten(side, voters, harmful));

@@ -131,7 +131,8 @@ balance_make(const struct vq_side *side, const struct vq_voters *voters)
 	};
 	struct rest *rest = &balance.rest;
 
-	/* The other half keeps the vote of a witness, so only deleted nodes are off there. */
+	/* If the set has a witness, the other half may still hold its vote.  Only deleted nodes are
+	 * then assumed to be powered off, and stopped nodes are not. */
 	balance.stopped_are_off = balance.survivors_suffice && !vq_is_witnessed(voters);
 	/* A target that expects fewer unlisted votes has deleted the nodes that had them. */
 	if (has_new_target(side))
@@ -194,8 +195,8 @@ tie_decide(const struct vq_side *side, const struct vq_voters *voters,
 	/* R15: The administrator has given quorum to these voters. */
 	if (balance->survivors_suffice)
 		return vq_pass(VQ_RULE_TIE_SURVIVORS);
-	/* R16: The rest ran until all members knew that it leaves, so it cannot say the same of
-	 * these members. */
+	/* R16: All members saw the other half shut down cleanly.  That half cannot also have seen
+	 * these members shut down, so only one half passes. */
 	if (downscales(side, voters, rest))
 		return vq_pass(VQ_RULE_TIE_DOWNSCALE);
 	/* R17: Only one half of the remaining voters has their lowest node id. */

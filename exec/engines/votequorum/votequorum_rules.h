@@ -60,7 +60,8 @@ struct vq_ring {
 	struct vq_voters ended;
 	uint32_t raised_votes;		/* an administrator expects so many; 0: none does */
 	uint32_t least_votes;		/* see struct vq_settings */
-	uint64_t witness_file;		/* the ring has won the witness of this file; 0: of none */
+	/* The hash of the configuration whose witness vote the ring has won, or 0. */
+	uint64_t witness_file;
 	bool wait_for_all;
 };
 

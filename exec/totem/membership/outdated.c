@@ -85,7 +85,8 @@ belongs(const struct totem *t, const struct peer *peer)
 	/* It would ignore a node that we have added, and could take its place. */
 	if (!peer->knows_our_peers)
 		return false;
-	/* The refusal parts it from a node that we have deleted. */
+	/* The peer's ring contains a node that we have deleted.  Refusing the peer separates the
+	 * two. */
 	if (peer->row.ring_unknown)
 		return false;
 	return peer->had_company;
@@ -100,7 +101,8 @@ refuses(const struct totem *t, uint32_t slot)
 	    && peer->version < ring_version(t) && peer->weight <= weight(t) && !belongs(t, peer);
 }
 
-/* Whether these nodes have most votes of our list, or half of them and the tie breaker. */
+/* Returns whether these nodes have a majority of the votes in our node list, or half of the votes
+ * and the tie breaker. */
 static bool
 has_most_votes(const struct totem *t, struct nodebits set, uint32_t tie_node)
 {
@@ -127,8 +129,9 @@ ring_lacks_votes(const struct totem *t)
 	return !has_most_votes(t, t->ours->set, t->stall.tie_node);
 }
 
-/* Whether the nodes that run with our version or a newer one have enough votes for quorum.  A half
- * is no gain for a ring that may win a tie itself, for example by claiming a witness. */
+/* Returns whether the nodes that run with our config_version or a newer one have enough votes for
+ * quorum.  Half of the votes does not suffice while our own ring could still win a tie, for example
+ * by claiming a witness. */
 static bool
 most_are_current(const struct totem *t)
 {
@@ -152,7 +155,8 @@ has_older_list(const struct totem *t, const struct peer *peer)
 	return is_older && peer->list_hash != list_hash(t);
 }
 
-/* An accepted node keeps out those that its list lacks.  It must not prevent their majority. */
+/* A member with an older node list blocks the nodes that its list lacks.  Returns whether this peer
+ * would thereby keep the up-to-date nodes from forming a majority. */
 static bool
 blocks_majority(const struct totem *t, const struct peer *peer)
 {
@@ -289,7 +293,8 @@ outdated_needs_probe(const struct totem *t, uint32_t slot)
 	    && t->now_ns >= peer->asked_ns + paced_ns(t, RATE_LIMIT_NS);
 }
 
-/* Whether a member with an older list may keep out this node, which our ring needs for quorum. */
+/* Returns whether a member with an older node list may be preventing `outsider` from joining, while
+ * our ring lacks the votes for quorum. */
 bool
 outdated_may_block(const struct totem *t, uint32_t outsider)
 {
