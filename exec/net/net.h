@@ -95,7 +95,7 @@ struct net_config {
 	const struct net_socket *bound;	/* is bound to `local` already; only links.c sets it */
 	struct net_address multicast;	/* NET_UDP: group and port (or the broadcast address) */
 	bool broadcast;			/* NET_UDP: `multicast` is a broadcast address */
-	uint8_t ttl;			/* NET_UDP; 1..255 */
+	uint8_t ttl;			/* NET_UDP; with 0, only this machine receives */
 	uint32_t frame_bytes_max;	/* largest datagram payload, NET_SEAL_BYTES included */
 	/* A datagram up to this size goes in fragments when the kernel refuses it as too large. */
 	uint32_t fragment_bytes_max;

@@ -113,7 +113,7 @@ udp_open(struct net *net, const struct net_config *config)
 
 	if (!address_valid(&net->group)
 	    || net->group.sa.any.sa_family != net->local.sa.any.sa_family
-	    || config->broadcast == address_is_group(&net->group) || config->ttl == 0)
+	    || config->broadcast == address_is_group(&net->group))
 		return -EINVAL;
 	r = socket_interface_find(&net->local, &index, &flags);
 	if (r < 0)
