@@ -13,6 +13,7 @@ from . import Failure, network, probe
 from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check, keys_read
 from .commands import KEY_BYTES
+from .edit import Text
 from .host import Host
 from .options import Commands, Options
 from .restart import pending
@@ -111,7 +112,8 @@ def keys_set(options: Options, run: Run) -> str:
         raise Failure("The quorum device knows the cluster by its name. Run 'corosync-setup "
                       "device remove' first, and add the device again after the restart.")
     for key, value in changes.items():
-        if value is None and not any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all):
+        is_read = any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all)
+        if value is None and not is_read and not Text(cluster.own.text).find(key):
             say(f"Note: The file of this node has no {key}.")
     _apply(cluster, _files_make(cluster, lambda file: changes), run)
     run.advice += [f"If corosync waits on {host.name} for the old address, run there: systemctl "

@@ -209,7 +209,9 @@ class Survey:
         facts = {host: self.found[node].fencing() or Fencing() for node, host in self.hosts.items()}
         if stopped := [host for host in self.all if facts[host].installed and not host.pacemaker]:
             say(f"Note: Pacemaker stays stopped on {names(stopped)}.")
-        if outside := [host for host in pacemaker.running(self.all) if not views[host]["quorate"]]:
+        # The tools of one implementation get no answer from a running daemon of the other.
+        known = [host for host in self.all if views[host]["members"] or not host.active]
+        if outside := [host for host in pacemaker.running(known) if not views[host]["quorate"]]:
             say(f"Note: Pacemaker has no quorum on {names(outside)}. It may start resources there "
                 "when the switch has ended.")
         guarded = [host for host in stopped if not host.active and facts[host].watchdog_s]
