@@ -78,6 +78,7 @@ node_begin(struct reading *in, unsigned int line, bool member)
 	node->line = line;
 	node->member = member;
 	node->position = member ? in->member_count++ : in->node_count++;
+	node->section_index = node->position;
 	if (!member)
 		node->section_line = in->nodelist_line;
 	else if (in->link != NULL)

@@ -83,7 +83,8 @@ struct config_node {
 	uint16_t fault[CONFIG_LINKS_MAX];	/* as in struct config_link, of this node */
 	bool own_port;			/* the file gives it one */
 	unsigned int line;
-	unsigned int position;		/* in the file's node list or interface section, from 0 */
+	unsigned int position;		/* in the node list or interface section, from 0 */
+	unsigned int section_index;	/* the same, but counting sections that were dropped */
 	unsigned int section_line;	/* where its nodelist or interface section begins */
 	bool has_address_line;		/* which may be empty or unusable */
 	bool is_placeholder;		/* its ring0_addr was one that no node can have */

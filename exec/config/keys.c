@@ -85,12 +85,12 @@ number_tell(const struct walk *walk, const char *key, enum config_width width, u
 
 /* --- the names of sections that may come several times --- */
 
-/* The node that the file lists at that position, or NULL: it was dropped. */
+/* The node of that section of the file, or NULL if the section was dropped. */
 static const struct config_node *
-node_at(const struct config *config, size_t position)
+node_at(const struct config *config, size_t section_index)
 {
 	for (size_t i = 0; i < config->node_count; i++) {
-		if (!config->nodes[i].member && config->nodes[i].position == position)
+		if (!config->nodes[i].member && config->nodes[i].section_index == section_index)
 			return &config->nodes[i];
 	}
 	return NULL;
@@ -108,7 +108,7 @@ node_id_tell(struct walk *walk)
 	if (node == NULL || node->node_id == CONFIG_UNSET)
 		return 0;
 	walk->node_id_told = true;
-	(void) snprintf(key, sizeof key, "nodelist.node.%zu.nodeid", walk->node_count - 1);
+	(void) snprintf(key, sizeof key, "nodelist.node.%u.nodeid", node->position);
 	return number_tell(walk, key, width_of("nodelist.node", "nodeid"), node->node_id);
 }
 
@@ -140,9 +140,11 @@ name_make(const struct walk *walk, const char *section, const char *key, char *r
 	int len;
 
 	if (strcmp(section, "nodelist.node") == 0) {
-		if (node_at(config, walk->node_count - 1) == NULL)
+		const struct config_node *node = node_at(config, walk->node_count - 1);
+
+		if (node == NULL)
 			return false;
-		len = snprintf(ret_name, size, "%s.%zu.%s", section, walk->node_count - 1, key);
+		len = snprintf(ret_name, size, "%s.%u.%s", section, node->position, key);
 	} else if (strncmp(section, "totem.interface", 15) == 0
 	    && (section[15] == '\0' || section[15] == '.')) {
 		if (walk->link_count > config->section_count || strcmp(key, "linknumber") == 0

@@ -225,21 +225,37 @@ is_repeated(const struct config_node *earlier, size_t count, const struct config
 	return false;
 }
 
-/* Drops the nodes that a second node list repeats.  Applying a template twice writes such a list,
- * and Corosync 3 runs with it. */
-static void
-repetitions_drop(struct config *config, const char *file, struct config_reports *reports)
+static bool
+is_blank(const struct config_node *node)
 {
-	size_t count = 0;
+	return !node->has_address_line && node->node_id == CONFIG_UNSET && !node->refused;
+}
 
+/* Drops the sections that describe no further node, with which Corosync 3 runs.  People comment out
+ * the lines of a retired node, and a template that is applied twice repeats the list.  The other
+ * nodes are renumbered, because programs stop reading the list at the first gap. */
+static void
+idle_sections_drop(struct config *config, const char *file, struct config_reports *reports)
+{
+	size_t count = 0, blank_count = 0;
+
+	for (size_t i = 0; i < config->node_count; i++)
+		blank_count += is_blank(&config->nodes[i]);
+	if (blank_count == config->node_count || config->nodes[0].member)
+		return;
 	for (size_t i = 0; i < config->node_count; i++) {
-		const struct config_node *node = &config->nodes[i];
+		struct config_node *node = &config->nodes[i];
+		const char *cause = is_blank(node) ? "it has neither an address nor a nodeid"
+		    : is_repeated(config->nodes, count, node) ? "an earlier nodelist has that node"
+		    : NULL;
 
-		if (!node->member && is_repeated(config->nodes, count, node))
+		if (cause != NULL) {
 			config_tolerate(reports, file, node->line, "nodelist.node: this section "
-			    "has no effect, because an earlier nodelist has the same node");
-		else
-			config->nodes[count++] = *node;
+			    "has no effect, because %s", cause);
+			continue;
+		}
+		node->position = (unsigned int) count;
+		config->nodes[count++] = *node;
 	}
 	config->node_count = count;
 }
@@ -302,7 +318,7 @@ config_finish_nodes(struct config *config, const char *file, struct config_repor
 	if (config->node_id == 0)
 		config->node_id = CONFIG_UNSET;		/* stock: from the address */
 	members_drop(config, file, reports);
-	repetitions_drop(config, file, reports);
+	idle_sections_drop(config, file, reports);
 	transport_choose(config, file, reports);
 	config_finish_links(config, file, reports);
 	nodes_check(config, file, reports);

@@ -112,6 +112,10 @@ def inside(section, text):
     return lambda file: file.replace(f"{section} {{\n", f"{section} {{\n{text}\n", 1)
 
 
+def last_node(text):
+    return lambda file: file.replace("}\nquorum {", f"node {{\n{text}\n}}\n}}\nquorum {{")
+
+
 def without(pattern):
     return lambda file: re.sub(pattern, "", file, flags=re.M)
 
@@ -159,8 +163,15 @@ LAYOUTS = {
     "nine interface sections": inside("totem", "interface {\nlinknumber: 0\n}\n" * 9),
     "members": inside("totem", "interface {\nmember {\nmemberaddr: 10.77.0.1\n}\nmember {\n"
                       "memberaddr: 10.77.0.2\n}\n}"),
-    "empty node section": inside("nodelist", "node {\n}"),
-    "node with only a name": inside("nodelist", "node {\nname: n9\nnodeid: 9\n}"),
+    "empty first node": inside("nodelist", "node {\n}"),
+    "empty middle node": lambda file: file.replace("  node {\n    name: n2",
+                                                   "node {\n}\nnode {\nname: n2"),
+    "last node is commented out": last_node("# name: n9\n# nodeid: 9"),
+    "last node has only a name": last_node("name: n9"),
+    "last node has only an id": last_node("nodeid: 9"),
+    "last node has only votes": last_node("quorum_votes: 1"),
+    "first node has no address": inside("nodelist", "node {\nname: n9\nnodeid: 9\n}"),
+    "no multicast address": without(r"^\s*mcastaddr: .*\n"),
     "node with unknown keys": inside("node", "site: east\nport: ssh"),
     "node with a port": inside("node", "port: 22"),
     "invalid key of this daemon": inside("totem", "bypass: maybe"),

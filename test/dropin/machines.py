@@ -7,6 +7,7 @@ machines therefore have their own /dev, see no cgroup file system, and cannot ra
 """
 import contextlib
 import glob
+import ipaddress
 import os
 import re
 import shutil
@@ -166,7 +167,7 @@ def file_write(path, file):
 
 
 def datagrams(sniffer):
-    """Yields the destination port and the first bytes of each captured UDP datagram."""
+    """Yields the destination address and port, and the first bytes of each UDP datagram."""
     for _ in range(100000):
         try:
             packet, (interface, protocol, *_) = sniffer.recvfrom(256)
@@ -176,7 +177,8 @@ def datagrams(sniffer):
         is_later_fragment = header == 20 and struct.unpack_from("!H", packet, 6)[0] & 0x1fff
         is_udp = header and packet[kind_at] == socket.IPPROTO_UDP and not is_later_fragment
         if is_udp and interface != "lo":
-            yield struct.unpack_from("!H", packet, header + 2)[0], packet[header + 8:header + 16]
+            yield (ipaddress.ip_address(packet[16:20] if header == 20 else packet[24:40]),
+                   struct.unpack_from("!H", packet, header + 2)[0], packet[header + 8:header + 16])
 
 
 class Site:
@@ -242,9 +244,10 @@ class Site:
             return seen
         seen["votes"] = self.votes_await(product)
         sent = list(datagrams(sniffer))
-        seen["ports"] = sorted({port for port, _ in sent if port not in EPHEMERAL_PORTS})
+        seen["ports"] = sorted({port for _, port, _ in sent if port not in EPHEMERAL_PORTS})
+        seen["groups"] = sorted({str(address) for address, *_ in sent if address.is_multicast})
         if product.is_ours:
-            seen["encrypted"] = all(start[4] == 2 for _, start in sent)
+            seen["encrypted"] = all(start[4] == 2 for *_, start in sent)
         else:
             counts = first.keys(product, "-m", "stats", "stats.knet.handle.tx_crypt_packets")
             seen["encrypted"] = any(count != "0" for count in counts.values())

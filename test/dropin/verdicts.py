@@ -13,6 +13,7 @@ THEIR_LIMIT_S = 12
 OUR_LIMIT_S = 40
 # These tune the ring, and have other defaults here.
 OWN_DEFAULTS = ("window_size", "seqno_unchanged_const")
+WIRE = ("ports", "groups", "encrypted")
 MEANING = ("silence_ms", "excluded_ms", "nodeids", "quorum", "addresses")
 
 
@@ -101,8 +102,7 @@ def start(site, products, case, checked):
         findings.append(f"no ring: {case} {ours['log']}")
     elif theirs["ring"]:
         findings += differing("votes", case, theirs["votes"], ours["votes"])
-        findings += differing("wire", case, {name: theirs[name] for name in ("ports", "encrypted")},
-                              ours)
+        findings += differing("wire", case, {name: theirs[name] for name in WIRE}, ours)
     if theirs["runs"] and ours["runs"]:
         findings += differing("setting", case, settings(theirs["keys"]), {
             key.rpartition("totem.")[2]: value for key, value in ours["keys"].items()

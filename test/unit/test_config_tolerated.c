@@ -142,6 +142,17 @@ START_TEST(a_repeated_node_list_counts_once)
 }
 END_TEST
 
+START_TEST(a_blank_node_leaves_no_gap)
+{
+	ck_assert(is_tolerated("", "nodelist {\nnode {\n}\nnode {\nname: old\n}\n" PAIR "}\n"));
+	ck_assert_uint_eq(config.node_count, 2);
+	ck_assert_uint_eq(config.nodes[1].position, 1);
+	ck_assert_ptr_nonnull(strstr(items, "nodelist.node.0.nodeid=1"));
+	ck_assert_ptr_nonnull(strstr(items, "nodelist.node.1.ring0_addr"));
+	ck_assert_ptr_null(strstr(items, "name"));
+}
+END_TEST
+
 START_TEST(an_address_is_read_as_the_resolver_does)
 {
 	static const char *const lists[] = { THREE("ring0_addr: 10.0.0.011"),
@@ -191,6 +202,7 @@ main(void)
 	tcase_add_test(tc, the_least_token_includes_the_coefficient);
 	tcase_add_loop_test(tc, an_unreachable_node_stays_in_the_list, 0, 4);
 	tcase_add_test(tc, a_repeated_node_list_counts_once);
+	tcase_add_test(tc, a_blank_node_leaves_no_gap);
 	tcase_add_loop_test(tc, an_address_is_read_as_the_resolver_does, 0, 3);
 	tcase_add_loop_test(tc, settings_without_effect, 0, 8);
 	tcase_add_test(tc, multicast_needs_a_network);
