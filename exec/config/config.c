@@ -332,6 +332,10 @@ on_event(void *host, const struct config_event *event)
 		in->subsys->line = plain.line;
 		in->subsys->has_subsys_line = true;
 	}
+	if (key == config_key_find("logging", "logfile"))
+		in->config->log.has_logfile_line = true;
+	if (in->link != NULL && strcmp(key->section, "totem.interface") == 0)
+		in->link->has_settings |= strstr(key->key, "number") == NULL;
 	base = key_base(in, key);
 	if (base != NULL)
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);

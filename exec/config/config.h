@@ -108,6 +108,7 @@ struct config_link {
 	uint64_t ttl;
 	uint64_t priority;
 	unsigned int line;			/* 0: it has no section */
+	bool has_settings;			/* the section has more than its number */
 	uint16_t fault;		/* number of the warning that leaves it down, from 1; 0: none */
 	struct config_refusal bind_refusal, multicast_refusal;
 };
@@ -119,7 +120,7 @@ struct config_log {
 	char logfile[CONFIG_TEXT_MAX];
 	uint64_t logfile_priority, syslog_priority, syslog_facility, blackbox_priority;
 	uint64_t debug;				/* enum config_debug */
-	bool has_subsys_line;			/* which may have an empty value */
+	bool has_subsys_line, has_logfile_line;	/* which may have an empty value */
 	unsigned int line;
 };
 

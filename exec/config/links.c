@@ -127,11 +127,16 @@ has_node_list(const struct config *config)
 	return config->node_count > 0 && !config->nodes[0].member;
 }
 
-/* Reports a section for a link above 7.  Corosync 3 skips it, but refuses it with multicast. */
+/* Reports a section for a link above 7.  Corosync 3 skips one that has only such a number, except
+ * with multicast.  A section without a number has got its position, and is never an error. */
 static void
 surplus_section_report(const struct checking *c, const struct config_link *section)
 {
-	if (c->config->transport == CONFIG_TRANSPORT_UDP)
+	const bool is_numbered = section->number != (uint64_t) (section - c->config->sections);
+	const bool is_needed = section->has_settings
+	    || c->config->transport == CONFIG_TRANSPORT_UDP;
+
+	if (is_numbered && is_needed)
 		config_report(c->reports, CONFIG_ERROR, c->file, section->line, "totem.interface: "
 		    "there is no link %" PRIu64 "; allowed: links 0 to 7", section->number);
 	else

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Checks the logging sections.  A missing subsys line is an error.  An unknown subsystem, or a log
- * file that has no name or cannot be written, gives a warning.
+ * Checks the logging sections.  A missing subsys line and an empty logfile are errors.  An unknown
+ * subsystem, a missing logfile line, or a log file that cannot be written gives a warning.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -67,7 +67,12 @@ config_finish_logging(const struct config *config, const char *file,
 	}
 	if (line == 0)
 		line = config_key_line(config, "logging", "to_file");
-	if (to_logfile && config->log.logfile[0] == '\0')
+	if (!to_logfile || config->log.logfile[0] != '\0')
+		return;
+	if (config->log.has_logfile_line)
+		config_report(reports, CONFIG_ERROR, file, line,
+		    "logging.logfile is missing, but to_logfile is yes; allowed: a file's path");
+	else
 		config_tolerate(reports, file, line, "logging.logfile is missing, so to_logfile "
 		    "has no effect; the other log targets are used");
 }

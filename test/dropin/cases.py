@@ -176,7 +176,7 @@ LAYOUTS = {
     "node with a port": inside("node", "port: 22"),
     "invalid key of this daemon": inside("totem", "bypass: maybe"),
     "empty subsystem section": inside("logging", "logger_subsys {\n}"),
-    "40 subsystem sections": inside("logging", "logger_subsys {\nsubsys: CPG\ndebug: off\n}\n" * 40),
+    "40 subsystem sections": inside("logging", "logger_subsys {\nsubsys: CPG\n}\n" * 40),
     "logging of another daemon": inside("logging", "logging_daemon {\nname: other\ndebug: on\n}"),
     "logging of this daemon": inside("logging", "logging_daemon {\nname: corosync\ndebug: on\n}"),
     "empty device section": inside("quorum", "device {\n}"),

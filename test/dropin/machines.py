@@ -42,6 +42,7 @@ done
 ln -s /proc/self/fd /run/dev/fd
 mount --rbind /run/dev /dev
 mount -t sysfs -o ro none /sys
+mount -o remount,bind,ro /
 rm -rf /usr/local/etc/corosync /usr/local/var /etc/resolv.conf
 ln -s /etc/corosync /usr/local/etc/corosync
 ln -s /var /usr/local/var
@@ -100,7 +101,9 @@ class Node:
                                         "echo; read line"], stdin=subprocess.PIPE,
                                        stdout=subprocess.PIPE)
         self.holder.stdout.readline()
-        self.enter = ["nsenter", "-t", str(self.holder.pid), "--mount", "--uts", "--net"]
+        # A case can name a relative log file, so programs start in a private directory.
+        self.enter = ["nsenter", "-t", str(self.holder.pid), "--mount", "--uts", "--net",
+                      "env", "-C", "/var/tmp"]
         self.root = f"/proc/{self.holder.pid}/root"
         self.log = f"/run/n{number}.log"
         self.daemon = None

@@ -7,6 +7,9 @@ A finding is one line: its kind, the case, and the details.
 import json
 import re
 
+from cases import Case
+from keys import VALUES
+
 # Corosync 3 needs two pings of each link to form a ring.  Ours gets more time, so that a busy
 # machine can hide a difference but cannot invent one.
 THEIR_LIMIT_S = 12
@@ -56,10 +59,12 @@ def only_release_accepts(site, products, case):
 def leniency_findings(site, products, case, release):
     """A value that Corosync 3 and the release both refuse must stay refused.
 
-    The two may refuse a case for different causes.  One of its edits is then a value that only
-    Corosync 3 refuses, in the same file or in one that names a log file.
+    The two may refuse a case for different causes.  Then only Corosync 3 refuses a simpler case:
+    one edit alone, also in a file that names a log file, or all edits with one ordinary value.
     """
-    parts = [type(case)(base, (edit,)) for edit in case.edits for base in (case.base, "udpu")]
+    parts = [Case(base, (edit,)) for edit in case.edits for base in (case.base, "udpu")]
+    parts += [case._replace(edits=(*case.edits, (key, VALUES[key][0]))) for key, _ in case.edits
+              if len(case.edits) > 1]
     if any(only_release_accepts(site, products, part) for part in parts):
         return []
     return [f"no longer refused: {case} {first_error(release)}"]

@@ -166,7 +166,7 @@ END_TEST
 START_TEST(settings_without_effect)
 {
 	static const char *const lines[] = { LINK("bindnetaddr: *"), LINK("bindnetaddr: 0.0.0.0"),
-	    LINK("linknumber: 8\nmcastport: 1"), LINK("ringnumber: x"), LINK("broadcast: maybe"),
+	    LINK("linknumber: 8"), LINK("ringnumber: x"), LINK("broadcast: maybe"),
 	    "block_unlisted_ips: maybe", "clear_node_high_bit: maybe", "owner: a\001b" };
 
 	ck_assert_msg(is_tolerated(lines[_i], LIST), "%s", lines[_i]);
@@ -174,6 +174,15 @@ START_TEST(settings_without_effect)
 	ck_assert_uint_eq(config.link[0].port, 5405);
 	ck_assert_str_eq(config.link[0].bind, "");
 	ck_assert(config.block_unlisted && !config.clear_node_high_bit);
+}
+END_TEST
+
+START_TEST(what_corosync_3_refuses_stays_refused)
+{
+	ck_assert(!is_tolerated(LINK("linknumber: 8\nmcastport: 1"), LIST));
+	ck_assert(is_tolerated("", LIST "logging {\nto_logfile: yes\n}\n"));
+	ck_assert(!is_tolerated("", LIST "logging {\nto_logfile: yes\nlogfile:\n}\n"));
+	ck_assert(!is_tolerated("", THREE("ring0_addr:")));
 }
 END_TEST
 
@@ -205,6 +214,7 @@ main(void)
 	tcase_add_test(tc, a_blank_node_leaves_no_gap);
 	tcase_add_loop_test(tc, an_address_is_read_as_the_resolver_does, 0, 3);
 	tcase_add_loop_test(tc, settings_without_effect, 0, 8);
+	tcase_add_test(tc, what_corosync_3_refuses_stays_refused);
 	tcase_add_test(tc, multicast_needs_a_network);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);

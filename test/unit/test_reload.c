@@ -312,7 +312,7 @@ START_TEST(a_reload_takes_each_reloadable_key)
 	struct config *now = calloc(1, sizeof *now), *next = malloc(sizeof *next);
 	size_t text_count = 0;
 
-	memset(next, 'x', sizeof *next);
+	memset(next, 1, sizeof *next);		/* also a valid bool */
 	config_change_take(now, next);
 	for (const struct config_key *row = config_keys; row < config_keys + config_key_count;
 	    row++) {

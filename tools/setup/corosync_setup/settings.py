@@ -77,7 +77,8 @@ class Node:
     def addresses(self) -> dict[int, str]:
         found = {link: self.keys[f"ring{link}_addr"] for link in range(LINKS_MAX)
                  if f"ring{link}_addr" in self.keys}
-        return found or {0: self.keys["name"]}
+        # An entry can have only an id.  No resolver knows the domain "invalid".
+        return found or {0: self.keys.get("name") or f"node{self.keys.get('nodeid')}.invalid"}
 
     @property
     def names(self) -> list[str]:
