@@ -75,6 +75,12 @@ node_compare(const void *a, const void *b)
 	return x->node_id < y->node_id ? -1 : x->node_id > y->node_id;
 }
 
+static bool
+has_id(const struct config_node *node)
+{
+	return node->node_id != CONFIG_UNSET && node->node_id != 0;
+}
+
 /* Reports a node without a usable address.  Corosync 3 runs with such an entry, which reserves an
  * id and votes.  It is an error, as there, if the entry has no id or an empty address, or if no
  * node has an address. */
@@ -82,10 +88,9 @@ static void
 unreachable_report(const struct config *config, struct config_node *node, const char *file,
     struct config_reports *reports)
 {
-	const bool has_id = node->node_id != CONFIG_UNSET && node->node_id != 0;
 	const bool is_empty = node->has_address_line && !node->is_placeholder;
 
-	if (has_id && !is_empty && config->links != 0)
+	if (has_id(node) && !is_empty && config->links != 0)
 		config_tolerate(reports, file, node->line, "nodelist.node: node %" PRIu64 " has no "
 		    "usable address (ring0_addr), so it cannot join, but its votes are expected",
 		    node->node_id);
@@ -228,7 +233,7 @@ is_repeated(const struct config_node *earlier, size_t count, const struct config
 static bool
 is_blank(const struct config_node *node)
 {
-	return !node->has_address_line && node->node_id == CONFIG_UNSET && !node->refused;
+	return !node->has_address_line && !has_id(node) && !node->refused;
 }
 
 /* Drops the sections that describe no further node, with which Corosync 3 runs.  People comment out

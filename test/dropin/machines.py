@@ -246,6 +246,8 @@ class Site:
         if not seen["ring"]:
             return seen
         seen["votes"] = self.votes_await(product)
+        # Corosync 3 can list a member with which it never synchronises, as with a wrong MTU.
+        seen["ring"] = product.is_ours or seen["votes"].get("Nodes", "2") == "2"
         sent = list(datagrams(sniffer))
         seen["ports"] = sorted({port for _, port, _ in sent if port not in EPHEMERAL_PORTS})
         seen["groups"] = sorted({str(address) for address, *_ in sent if address.is_multicast})
@@ -266,7 +268,8 @@ class Site:
                 break
             time.sleep(0.5)
         # The first quorum of new nodes waits for the absent one, which the guide explains.
-        return {name: value.replace("Quorate", "").strip() for name, value in votes.items()}
+        return {name: " ".join(value.replace("Quorate", "").split())
+                for name, value in votes.items()}
 
     def start(self, product, case, limit_s):
         with self.running(product, case) as sniffer:
