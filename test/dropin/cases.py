@@ -185,6 +185,7 @@ LAYOUTS = {
     "nozzle": appended("nozzle {\nname: noz0\nipaddr: 192.168.9.0\nipprefix: 24\n}\n"),
     "no names": without(r"^\s*name: .*\n"),
     "no node ids": without(r"^\s*nodeid: .*\n"),
+    "only addresses": without(r"^\s*(name|nodeid): .*\n"),
     "no addresses": without(r"^\s*ring._addr: .*\n"),
     "no addresses on link 0": without(r"^\s*ring0_addr: .*\n"),
     "no node list": without(r"^nodelist (.|\n)*?^}\n"),
@@ -252,7 +253,7 @@ def singles(dice):
     return [*(Case(base) for base in BASES),
             *(Case(base, ((key, value),)) for key, values in VALUES.items() for value in values
               for base in bases_for(key, dice)),
-            *(Case(base, layout=name) for name in LAYOUTS for base in ("knet", "links", "udp")),
+            *(Case(base, layout=name) for name in LAYOUTS for base in ("knet", "links", "udpu", "udp")),
             *(Case(base, variant=name) for name in FILES for base in ("pair", "udpu"))]
 
 
