@@ -25,6 +25,7 @@ UNSHARE = ["unshare", "--net", "--mount", "--pid", "--uts", "--ipc", "--cgroup",
            "--kill-child", "--mount-proc", "--propagation", "private"]
 EPHEMERAL_PORTS = range(40000, 41000)
 ETH_P_ALL = 3
+SO_RCVBUFFORCE = 33
 
 # The process that runs this has entered the namespaces of UNSHARE.  Its network is that of node 1.
 PREPARE = r"""
@@ -216,6 +217,7 @@ class Site:
         self.write(case)
         with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_ALL)) as sniffer:
             sniffer.setblocking(False)
+            sniffer.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 32 << 20)
             try:
                 for node in self.nodes:
                     node.start(product)
