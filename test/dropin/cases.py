@@ -253,7 +253,8 @@ def singles(dice):
     return [*(Case(base) for base in BASES),
             *(Case(base, ((key, value),)) for key, values in VALUES.items() for value in values
               for base in bases_for(key, dice)),
-            *(Case(base, layout=name) for name in LAYOUTS for base in ("knet", "links", "udpu", "udp")),
+            *(Case(base, layout=name) for name in LAYOUTS
+              for base in ("knet", "links", "udpu", "udp")),
             *(Case(base, variant=name) for name in FILES for base in ("pair", "udpu"))]
 
 
