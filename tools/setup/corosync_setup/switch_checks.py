@@ -210,7 +210,7 @@ class Survey:
         if stopped := [host for host in self.all if facts[host].installed and not host.pacemaker]:
             say(f"Note: Pacemaker stays stopped on {names(stopped)}.")
         # The tools of one implementation get no answer from a running daemon of the other.
-        known = [host for host in self.all if views[host]["members"] or not host.active]
+        known = [host for host in self.all if views[host]["members"]]
         if outside := [host for host in pacemaker.running(known) if not views[host]["quorate"]]:
             say(f"Note: Pacemaker has no quorum on {names(outside)}. It may start resources there "
                 "when the switch has ended.")
