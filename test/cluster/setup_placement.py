@@ -16,7 +16,8 @@ from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import pacemaker, scheduler  # noqa: E402
+from corosync_setup.agent import pacemaker as agent_pacemaker, scheduler  # noqa: E402
+from corosync_setup.services import pacemaker  # noqa: E402
 
 KINDS = "ban", "opt-in", "rule", "colocation", "group", "promotion"
 OBSTACLES = {"standby": "on", "maintenance": "true", "#health-disk": "red", "cpu": "0",
@@ -111,7 +112,7 @@ def verdict(path, started, obstacle, blocked):
     for node in blocked:
         block(cib, node, obstacle)
     path.write_bytes(ElementTree.tostring(cib))
-    now = pacemaker.status_parse(pacemaker.status_xml())
+    now = pacemaker.status_parse(agent_pacemaker.status_xml())
     assert all("n1" in (each.promoted or each.running) for each in now.all.values()), now.all
     dangers = list(now.forecast_dangers(forecast(False), lambda: forecast(True), {"n1"}))
     if not dangers:

@@ -16,12 +16,14 @@ from unittest import mock
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Failure, Places, agent, host  # noqa: E402
+from corosync_setup import Failure, Places, host  # noqa: E402
+from corosync_setup.agent.server import reply_make  # noqa: E402
+from corosync_setup.common.protocol import MARK  # noqa: E402
 
 FACTS = {"hostname": "one", "ssh_address": None, "text": "f\udcfcnf\n", "text_before": None,
          "mode": 0o644, "active": True, "enabled": False, "pacemaker": False}
 VALUES = [None, True, 1, 2, 1.5, "", "echo", "abc", [], [1], [1, 2, 3], {}, dict.fromkeys("abc")]
-PIECES = [*(bytes([byte]) for byte in b'[]{}",:\\-.e1 \r\0\xff'), b"", b"NaN", host.MARK]
+PIECES = [*(bytes([byte]) for byte in b'[]{}",:\\-.e1 \r\0\xff'), b"", b"NaN", MARK]
 HUGE = [b"[" * 5000, b"1" * 5000]
 
 
@@ -32,7 +34,7 @@ class Fed(host.Host):
 
     def __init__(self, line: bytes) -> None:
         self.number = 1
-        good = host.MARK + json.dumps([1, None, FACTS]).encode()
+        good = MARK + json.dumps([1, None, FACTS]).encode()
         self.received = bytearray(line + b"\n" + good + b"\n")
         super().__init__("one", None, Places("", ""))
         self.begin()
@@ -57,17 +59,17 @@ def line_make(rng: random.Random, message: list[Any], damages: int) -> bytes:
 
 
 def request_check(line: bytes, intact: bool) -> None:
-    reply = agent.reply_make({"echo": lambda word: word}, line)
-    assert not intact or reply == host.MARK + b'[1, null, "abc"]\n'
+    reply = reply_make({"echo": lambda word: word}, line)
+    assert not intact or reply == MARK + b'[1, null, "abc"]\n'
     if reply:
-        assert reply.startswith(host.MARK) and reply.index(b"\n") == len(reply) - 1
-        _, error, result = json.loads(reply[len(host.MARK):])
+        assert reply.startswith(MARK) and reply.index(b"\n") == len(reply) - 1
+        _, error, result = json.loads(reply[len(MARK):])
         assert error is None or (isinstance(error, str) and result is None)
 
 
 def answer_check(line: bytes, intact: bool) -> None:
     try:
-        fed = Fed(b"Welcome\n$ " + host.MARK + line)
+        fed = Fed(b"Welcome\n$ " + MARK + line)
     except Failure as error:
         assert not intact and str(error).startswith("one")
         return

@@ -13,7 +13,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure  # noqa: E402
-from corosync_setup.edit import Text  # noqa: E402
+from corosync_setup.common.edit import Text  # noqa: E402
 
 VALUES = ["1", "shop", "fe80::1", "two words", "/a/b.c", "f\udcfcnf"]
 PIECES = [*"{}{}::;;#\n\r\t \xa0\ufeff\0a", "", "", "a {", "b: "]

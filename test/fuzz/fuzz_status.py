@@ -15,7 +15,9 @@ from unittest import mock
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import fallback, findings, host, settings, status, verdict  # noqa: E402
+from corosync_setup import fallback, findings, settings  # noqa: E402
+from corosync_setup.common.protocol import SURVEY_MARK  # noqa: E402
+from corosync_setup.status import command as status, verdict  # noqa: E402
 
 IDS = 1, 2, 3
 KEYS = "totem.crypto_hash (str) = sha256\nquorum.device.model (str) = net\n" + "".join(
@@ -45,7 +47,7 @@ def answers(own: int, members: tuple[int, ...] = IDS, quorate: bool = True, **li
 
 
 def lines(given: Answers) -> list[str]:
-    return [f"$ {host.SURVEY_MARK.decode()}{json.dumps([name, *given[name]])}" for name in given]
+    return [f"$ {SURVEY_MARK.decode()}{json.dumps([name, *given[name]])}" for name in given]
 
 
 def screen(*hosts: list[str]) -> str:

@@ -17,11 +17,12 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, Places  # noqa: E402
-from corosync_setup.agent import Agent  # noqa: E402
+from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.cluster import changes_show  # noqa: E402
-from corosync_setup.configure import assignment, names_check  # noqa: E402
+from corosync_setup.commands.configure import assignment  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
+from corosync_setup.steps.load import names_check  # noqa: E402
 
 PLAIN = """\
 # The cluster of the shop: nodelist { is below.

@@ -15,7 +15,9 @@ from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import failover, fence_delays, findings, settings, status, verdict  # noqa: E402
+from corosync_setup import findings, settings  # noqa: E402
+from corosync_setup.agent import fence_delays  # noqa: E402
+from corosync_setup.status import command as status, failover, verdict  # noqa: E402
 
 WEEK_S, BEGIN_MS = failover.WEEK_S, 1798000000000
 DEVICE = {"quorum.device.model": "net"}

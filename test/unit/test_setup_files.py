@@ -19,9 +19,11 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 TOP = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(TOP / "tools/setup"))
-from corosync_setup import Failure, Places, configure, device  # noqa: E402
-from corosync_setup.agent import Agent, text_read  # noqa: E402
+from corosync_setup import Failure, Places  # noqa: E402
+from corosync_setup.agent.core import Agent  # noqa: E402
+from corosync_setup.agent.files import text_read  # noqa: E402
 from corosync_setup.cluster import machines_check  # noqa: E402
+from corosync_setup.commands import configure, device  # noqa: E402
 from corosync_setup.picture import rules_of  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 

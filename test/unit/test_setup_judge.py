@@ -23,15 +23,20 @@ from unittest.mock import MagicMock, patch
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Places, fallback, fencing, remarks  # noqa: E402
-from corosync_setup.agent import Agent, command  # noqa: E402
-from corosync_setup.commands import promises_s  # noqa: E402
+from corosync_setup import Places, fallback  # noqa: E402
+from corosync_setup.agent import fencing, remarks as agent_remarks  # noqa: E402
+from corosync_setup.agent.core import Agent  # noqa: E402
+from corosync_setup.commands.members import promises_s  # noqa: E402
+from corosync_setup.common import remarks  # noqa: E402
+from corosync_setup.common.fencing import DISK_UNKNOWN, Fencing, with_options  # noqa: E402
+from corosync_setup.common.programs import command  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
-from corosync_setup.judge import (Machine, Picture, Rules, dangers, device_times_ms,  # noqa: E402
-                                  triggered_by_leave, triggered_by_start, weigh)
+from corosync_setup.judge import Machine, Picture, dangers, device_times_ms  # noqa: E402
+from corosync_setup.judge import triggered_by_leave, triggered_by_start, weigh  # noqa: E402
 from corosync_setup.picture import rules_of, witnessed  # noqa: E402
+from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
-from corosync_setup.step_join import Join  # noqa: E402
+from corosync_setup.steps.join import Join  # noqa: E402
 
 DEVICE = {"quorum.device.model": "net", "quorum.device.votes": "1",
           "quorum.device.net.host": "192.0.2.9"}
@@ -125,12 +130,12 @@ class Faults(unittest.TestCase):
 
     def test_the_last_node_of_two_node_needs_the_disk_of_sbd(self):
         pair = cluster(rules_of(file(2, **{"quorum.two_node": "1"})), quorate=True)
-        pair = pair.changed([1], disk_s=fencing.DISK_UNKNOWN).changed([2], disk_s=(10, 20))
+        pair = pair.changed([1], disk_s=DISK_UNKNOWN).changed([2], disk_s=(10, 20))
         for stopped, expected in (1, []), (2, ["sbd alone"]):
             self.assertEqual(refused(pair, pair.changed([stopped], is_member=False)), expected)
 
     def test_a_node_without_the_disk_of_sbd_is_restarted_only_by_force(self):
-        pair = cluster(rules_of(file(2))).changed([1], disk_s=fencing.DISK_UNKNOWN)
+        pair = cluster(rules_of(file(2))).changed([1], disk_s=DISK_UNKNOWN)
         pair, plan = pair.changed([2], disk_s=(10, 20)), MagicMock()
         for number, count in (1, 1), (2, 0):
             host = MagicMock(active=False, text=plan.cluster.found[number].text("file"))
@@ -185,7 +190,7 @@ class Faults(unittest.TestCase):
                        "dc-version": "3.0.2"}
 
             def found():
-                facts = fencing.with_options(fencing.Fencing(), "<a>%s</a>" % "".join(
+                facts = with_options(Fencing(), "<a>%s</a>" % "".join(
                     f'<nvpair name="{name}" value="{options[name]}"/>' for name in sorted(options)))
                 return facts, dangers(cluster(Rules({1: 1, 2: 1, 3: 1}), watchdog_s, **{
                     name: getattr(facts, name) for name in ("wait_ms", "limit_ms", "renamed")}))
@@ -203,7 +208,7 @@ class Faults(unittest.TestCase):
         setup_pacemaker.test follows the remedy for a node that is not fenced yet.
         """
         top, made = Path(__file__).resolve().parents[2], []
-        for path in top.glob("tools/setup/corosync_setup/*.py"):
+        for path in top.glob("tools/setup/corosync_setup/**/*.py"):
             for call in ast.walk(ast.parse(path.read_text())):
                 is_danger = isinstance(call, ast.Call) and ast.unparse(call.func) == "Danger"
                 if is_danger and re.search(r"(?i)fenc|stonith|sbd|watchdog|twice|\block",
@@ -267,7 +272,7 @@ class Faults(unittest.TestCase):
         known = three.changed([1], disk_s=(5, 10))
         self.assertEqual(dangers(known), [])
         for after, kind in ((replace(known, patience_ms=45000), "sbd disk and patience"),
-                            (three.changed([1], disk_s=fencing.DISK_UNKNOWN), "sbd disk unknown")):
+                            (three.changed([1], disk_s=DISK_UNKNOWN), "sbd disk unknown")):
             new, left = weigh(three, [after])
             self.assertEqual((new, [danger.kind for danger in left]), ([], [kind]))
 
@@ -342,18 +347,18 @@ class Readers(unittest.TestCase):
                                 (f'SBD_OPTS="-v -d {at}/b"', (300, 600)),
                                 (f'SBD_DEVICE="{at}/a; {at}/none;{at}/b;"', (300, 10)),
                                 (f"SBD_DEVICE={at}/a\nSBD_PACEMAKER=no", ()),
-                                (f"SBD_DEVICE={at}/empty", fencing.DISK_UNKNOWN)):
+                                (f"SBD_DEVICE={at}/empty", DISK_UNKNOWN)):
                 self.assertEqual(fencing.disk_s(text), times, text)
             os.mkfifo(f"{at}/hangs")
             fencing.DISK_PATIENCE_S = 0.1
-            self.assertEqual(fencing.disk_s(f"SBD_DEVICE={at}/hangs"), fencing.DISK_UNKNOWN)
+            self.assertEqual(fencing.disk_s(f"SBD_DEVICE={at}/hangs"), DISK_UNKNOWN)
 
     def test_times_of_pacemaker(self):
         for name, (value, ms) in itertools.product(("stonith", "fencing"), (
                 ("10", 10000), ("10s", 10000), ("2min", 120000), ("500 ms", 500), ("-1", -1000))):
             section = f'<crm_config><nvpair name="{name}-watchdog-timeout" value="{value}"/>'
-            self.assertEqual(fencing.with_options(fencing.Fencing(), section + "</crm_config>",
-                                                  "3.0.2").wait_ms, ms)
+            self.assertEqual(with_options(Fencing(), section + "</crm_config>",
+                                          "3.0.2").wait_ms, ms)
 
     def test_examples_of_the_manual(self):
         """The parser of Proxmox takes only one word as a value."""
@@ -379,7 +384,7 @@ class Readers(unittest.TestCase):
         samples = sorted(Path(__file__).parent.glob("stock/*.conf"))
         self.assertTrue(samples)
         for sample in samples:
-            new, old = (remarks.Remarks.read(remarks.ask(run, str(sample)))
+            new, old = (remarks.Remarks.read(agent_remarks.ask(run, str(sample)))
                         for run in (command, older))
             self.assertEqual(new[:3], old[:3])
             self.assertCountEqual(new.reports, old.reports)

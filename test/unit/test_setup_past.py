@@ -9,10 +9,14 @@ from unittest.mock import Mock, patch
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Failure, Places, agent, host, pacemaker, reach  # noqa: E402
+from corosync_setup import Failure, Places, host, reach  # noqa: E402
+from corosync_setup.agent.server import reply_make  # noqa: E402
+from corosync_setup.common.cib import Cib  # noqa: E402
+from corosync_setup.common.programs import must  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
-from corosync_setup.past import Cib, harm  # noqa: E402
+from corosync_setup.past import harm  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
+from corosync_setup.services import pacemaker  # noqa: E402
 from corosync_setup.settings import Node  # noqa: E402
 
 
@@ -56,7 +60,7 @@ class Past(unittest.TestCase):
             pacemaker.settle(Run(False), [dead])
 
     def test_a_missing_program_is_named(self):
-        reply = agent.reply_make({"run": agent.must}, b'[1, "run", ["crm_absent"]]')
+        reply = reply_make({"run": must}, b'[1, "run", ["crm_absent"]]')
         self.assertIn(b"The program crm_absent is missing. Install it.", reply)
 
     @patch.object(host, "is_local", lambda name: True)

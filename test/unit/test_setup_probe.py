@@ -16,7 +16,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup.probe import Probes  # noqa: E402
+from corosync_setup.agent.probes import Probes  # noqa: E402
 
 UNSHARE = ["unshare", "--map-root-user", "--net"]
 ENDS = {"ip": [("127.0.0.1", 5406), ("127.0.0.2", 5407)],

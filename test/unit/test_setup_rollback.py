@@ -21,8 +21,8 @@ from corosync_setup.host import Unreachable, call_all  # noqa: E402
 from corosync_setup.judge import Machine, Picture  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
-from corosync_setup.step_load import Load  # noqa: E402
-from corosync_setup.steps import Plan  # noqa: E402
+from corosync_setup.steps.load import Load  # noqa: E402
+from corosync_setup.steps.plan import Plan  # noqa: E402
 
 OLD, NEW = "old", "new"
 REQUESTS_MAX = 60

@@ -24,10 +24,13 @@ from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import agent, fallback  # noqa: E402
-from corosync_setup import Places, census, delays, fencing, findings, host, probe  # noqa: E402
-from corosync_setup import settings, status, survey, verdict, witness_advice  # noqa: E402
+from corosync_setup import Places, fallback, findings, host, settings, witness_advice  # noqa: E402
+from corosync_setup.agent import fencing, survey  # noqa: E402
+from corosync_setup.agent.server import _lines  # noqa: E402
+from corosync_setup.common import delays, probe  # noqa: E402
+from corosync_setup.common.fencing import Fencing, with_options  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
+from corosync_setup.status import census, command as status, verdict  # noqa: E402
 
 IDS = 1, 2
 BLAME = r"corosync\.conf|corosync -t|files|differ|has no |not loaded|stopped|The key|fencing"
@@ -165,7 +168,7 @@ class Warnings(unittest.TestCase):
                                ("3.0.2-a", True), ("3.0.10", True), ("3.1.0", True)):
             section = crm_config({"dc-version": version, "fencing-enabled": "false",
                                   "fencing-watchdog-timeout": "9", "stonith-watchdog-timeout": "1"})
-            facts = fencing.with_options(fencing.Fencing(), section)
+            facts = with_options(Fencing(), section)
             advice = [*witness_advice.with_witness(ElementTree.fromstring(section))]
             self.assertEqual((facts.wait_ms, facts.fences, bool(facts.renamed), bool(advice)),
                              (9000 if knows else 1000, not knows, knows, knows))
@@ -224,7 +227,7 @@ class Waits(unittest.TestCase):
         lines = [bytes(1 << 20) + b"\n", b"\n"]
         with patch.object(sys, "stdin", Mock(buffer=io.BytesIO(b"".join(lines)))), \
                 patch("signal.alarm") as alarm:
-            self.assertEqual(list(agent._lines(Mock(silence_s=30))), lines)
+            self.assertEqual(list(_lines(Mock(silence_s=30))), lines)
         self.assertEqual(alarm.call_args_list, [((30,),)] * 16)
 
 

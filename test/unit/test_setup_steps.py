@@ -13,14 +13,15 @@ from unittest.mock import MagicMock, patch
 sys.dont_write_bytecode = True
 PACKAGE = Path(__file__).resolve().parents[2] / "tools/setup/corosync_setup"
 sys.path.insert(0, str(PACKAGE.parent))
-from corosync_setup import Failure, main, steps  # noqa: E402
+from corosync_setup import Failure, main  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
 from corosync_setup.judge import Machine, Picture  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
-from corosync_setup.step_join import Join  # noqa: E402
-from corosync_setup.step_leave import Leave  # noqa: E402
-from corosync_setup.step_load import Load  # noqa: E402
+from corosync_setup.steps import plan as steps  # noqa: E402
+from corosync_setup.steps.join import Join  # noqa: E402
+from corosync_setup.steps.leave import Leave  # noqa: E402
+from corosync_setup.steps.load import Load  # noqa: E402
 
 REQUESTS = {"service", "start", "restart", "reload"}
 QUERIES = {"show", "is-active", "is-enabled"}
@@ -48,10 +49,15 @@ def runs_program(node):
                                                  and words & {"-R", "-H", "-k"})
 
 
+def sources():
+    return {".".join(path.relative_to(PACKAGE).with_suffix("").parts): path.read_text()
+            for path in PACKAGE.rglob("*.py")}
+
+
 def modules():
     """switch keeps its own sequence."""
-    return {path.stem: ast.parse(path.read_text()) for path in PACKAGE.glob("*.py")
-            if not path.stem.startswith("switch")}
+    return {name: ast.parse(text) for name, text in sources().items()
+            if name not in ("switch.command", "agent.switch")}
 
 
 def subclasses(base):
@@ -62,7 +68,7 @@ class Structure(unittest.TestCase):
     def test_only_steps_send_requests_to_stop_start_or_reload(self):
         self.assertEqual({name for name, tree in modules().items()
                           if any(map(sends_request, ast.walk(tree)))},
-                         {"step_leave", "step_join", "step_restart", "step_load"})
+                         {"steps.leave", "steps.join", "steps.restart", "steps.load"})
 
     def test_no_other_request_does_that(self):
         nodes = [node for tree in modules().values() for node in ast.walk(tree)]
@@ -75,8 +81,8 @@ class Structure(unittest.TestCase):
 
     def test_all_commands_and_requests_are_listed(self):
         for listed, hook in (main.COMMANDS, "commands_add"), (main.REQUESTS, "requests"):
-            self.assertCountEqual(listed, [path.stem for path in PACKAGE.glob("*.py")
-                                           if f"\ndef {hook}(" in path.read_text()])
+            self.assertCountEqual(listed, [name for name, text in sources().items()
+                                           if f"\ndef {hook}(" in text])
 
     def test_no_step_acts_unconfirmed(self):
         main.parser_make("")

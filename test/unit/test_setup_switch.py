@@ -25,12 +25,16 @@ from xml.etree.ElementTree import fromstring
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Failure, agent, carrier, debs, obstacles, store, switch  # noqa: E402
-from corosync_setup import cluster, libraries, switch_checks  # noqa: E402
-from corosync_setup.debs import OTHER, OURS, THEIRS  # noqa: E402
-from corosync_setup.host import SURVEY_MARK, Unreachable  # noqa: E402
+from corosync_setup import Failure, carrier, cluster  # noqa: E402
+from corosync_setup.agent import debs, libraries, obstacles, store  # noqa: E402
+from corosync_setup.common.programs import must  # noqa: E402
+from corosync_setup.common.protocol import SURVEY_MARK  # noqa: E402
+from corosync_setup.common.sides import HOME, OTHER, OURS, THEIRS  # noqa: E402
+from corosync_setup.host import Unreachable  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
+from corosync_setup.switch import command as switch, survey as switch_checks  # noqa: E402
+from corosync_setup.switch.obstacles import of_pacemaker  # noqa: E402
 
 VERSIONS = {OURS: "3.99+1-1", THEIRS: "3.1.7-1"}
 CONSTANTS = {
@@ -363,12 +367,12 @@ class Files(unittest.TestCase):
                          "<bundle id='far'><primitive/></bundle>", "<primitive><meta_attributes>"
                          "<nvpair name='remote-node' value='far'/></meta_attributes></primitive>"):
             cib = f"<cib><configuration><resources>{resource}</resources></configuration></cib>"
-            self.assertIn("far", "".join(obstacles.of_pacemaker(fromstring(cib), {"shop.service"})))
+            self.assertIn("far", "".join(of_pacemaker(fromstring(cib), {"shop.service"})))
 
     def test_granted_ticket(self):
         cib = "<cib><status><tickets><ticket_state id='far' granted='%s'/></tickets></status></cib>"
         for granted, count in ("true", 1), ("false", 0):
-            reasons = list(obstacles.of_pacemaker(fromstring(cib % granted), set()))
+            reasons = list(of_pacemaker(fromstring(cib % granted), set()))
             self.assertEqual(len(reasons), count)
 
     def test_package_travels_in_small_requests(self):
@@ -383,7 +387,7 @@ class Files(unittest.TestCase):
 
     def test_single_file(self):
         (self.root / "program").write_bytes(carrier.program("7"))
-        self.assertEqual(agent.must(sys.executable, "-I", str(self.root / "program"), "--version"),
+        self.assertEqual(must(sys.executable, "-I", str(self.root / "program"), "--version"),
                          "corosync-setup 7\n")
 
     def test_layouts_of_usr(self):
@@ -407,7 +411,7 @@ class Files(unittest.TestCase):
                 self.assertEqual({name: (root / name).read_text() for name in shipped[side]},
                                  shipped[side], seed)
                 self.assertEqual(sum(len(files) for top, _, files in os.walk(root)
-                                     if store.HOME not in top), len(shipped[side]), seed)
+                                     if HOME not in top), len(shipped[side]), seed)
 
     def test_stale_libraries(self):
         contents = {OURS: "\0libc.so.6\0", THEIRS: "\0libqb.so.100\0"}
@@ -441,7 +445,7 @@ class Files(unittest.TestCase):
             for name in "corosync", side:
                 self.write(top / "files/usr/sbin" / name, side)
             self.write(top / "files" / units[side], side)
-            agent.must("dpkg-deb", "-Znone", "--build", str(top / "files"), str(top))
+            must("dpkg-deb", "-Znone", "--build", str(top / "files"), str(top))
 
         def programs():
             return {path.name: path.read_text() for path in self.root.glob("usr/sbin/*")}

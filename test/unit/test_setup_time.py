@@ -14,8 +14,9 @@ from unittest.mock import patch
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Places, commands  # noqa: E402
-from corosync_setup.agent import Agent  # noqa: E402
+from corosync_setup import Places  # noqa: E402
+from corosync_setup.agent.core import Agent  # noqa: E402
+from corosync_setup.commands import members as commands  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 
 PLACES = Places(os.getcwd(), "/nonexistent")

@@ -15,7 +15,9 @@ from unittest.mock import patch
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Places, agent, uidgid  # noqa: E402
+from corosync_setup import Places, uidgid  # noqa: E402
+from corosync_setup.agent import uidgid as agent_uidgid  # noqa: E402
+from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 
 
@@ -23,7 +25,7 @@ class Machine:
     def __init__(self, users: dict[str, str]) -> None:
         self.name, self.home = "host", tempfile.TemporaryDirectory()
         unittest.addModuleCleanup(self.home.cleanup)
-        self.requests = uidgid.requests(agent.Agent(Places(os.getcwd(), self.home.name), []))
+        self.requests = agent_uidgid.requests(Agent(Places(os.getcwd(), self.home.name), []))
         self.directory = Path(self.home.name, "uidgid.d")
         for name, user in users.items():
             self.directory.mkdir(exist_ok=True)

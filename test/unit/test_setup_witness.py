@@ -21,19 +21,22 @@ from xml.etree.ElementTree import fromstring
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Failure, Places, configure, device, fallback, status  # noqa: E402
-from corosync_setup import witness, witness_advice, witness_kinds, witness_node  # noqa: E402
+from corosync_setup import Failure, Places, fallback, witness_advice, witness_kinds  # noqa: E402
 from corosync_setup import witness_state  # noqa: E402
-from corosync_setup.agent import Agent  # noqa: E402
-from corosync_setup.debs import THEIRS  # noqa: E402
+from corosync_setup.agent import witness as witness_node  # noqa: E402
+from corosync_setup.agent.core import Agent  # noqa: E402
+from corosync_setup.commands import configure, device, witness  # noqa: E402
+from corosync_setup.common.sides import THEIRS  # noqa: E402
+from corosync_setup.common.witness import KEYS, TOOL  # noqa: E402
 from corosync_setup.findings import Findings, Member, View  # noqa: E402
 from corosync_setup.judge import Machine, Picture, dangers, weigh  # noqa: E402
 from corosync_setup.picture import rules_of  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
-from corosync_setup.step_leave import quorum_faults  # noqa: E402
-from corosync_setup.switch_checks import Survey  # noqa: E402
-from corosync_setup.verdict import Verdict  # noqa: E402
+from corosync_setup.status import command as status  # noqa: E402
+from corosync_setup.status.verdict import Verdict  # noqa: E402
+from corosync_setup.steps.leave import quorum_faults  # noqa: E402
+from corosync_setup.switch.survey import Survey  # noqa: E402
 
 
 class Here:
@@ -61,7 +64,7 @@ def node(number):
 
 def keys(**values):
     values = {"state": "ok", "in_effect": 1, "heirs": "1 2", "able": "1 2", **values}
-    return "".join(f"{witness_node.KEYS}{key} (str) = {values[key]}\n" for key in values)
+    return "".join(f"{KEYS}{key} (str) = {values[key]}\n" for key in values)
 
 
 def cluster(file, watchdog_s=0, **facts):
@@ -221,7 +224,7 @@ class Storage(Case):
 
     def test_a_program_that_hangs_is_left_behind_and_forbids_the_erasure(self):
         witness._create(self.files, self.path, self.steps)
-        script = Path(self.directory, witness_node.TOOL)
+        script = Path(self.directory, TOOL)
         script.write_text("#!/bin/sh\necho\nread -r line\n")
         script.chmod(0o755)
         with open(self.path) as held, subprocess.Popen(

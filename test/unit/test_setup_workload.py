@@ -20,9 +20,10 @@ from unittest.mock import patch
 sys.dont_write_bytecode = True
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / "tools/setup"))
-from corosync_setup import Failure, pacemaker  # noqa: E402
+from corosync_setup import Failure  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
-from corosync_setup.workload import Workload  # noqa: E402
+from corosync_setup.services import pacemaker  # noqa: E402
+from corosync_setup.services.workload import Workload  # noqa: E402
 
 HEALTHY, FAILED, BLOCKED, BANNED = ((HERE / f"crm_mon/{name}.xml").read_text()
                                     for name in ("healthy", "failed", "blocked", "banned"))

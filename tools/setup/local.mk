@@ -6,51 +6,138 @@ EXTRA_DIST += tools/setup/corosync-setup.in
 dist_man_MANS += man/corosync-setup.8
 
 setupmodulesdir = $(datadir)/corosync/corosync_setup
-dist_setupmodules_DATA = tools/setup/corosync_setup/__init__.py \
-	tools/setup/corosync_setup/agent.py tools/setup/corosync_setup/commands.py \
-	tools/setup/corosync_setup/edit.py tools/setup/corosync_setup/host.py \
-	tools/setup/corosync_setup/main.py tools/setup/corosync_setup/network.py \
-	tools/setup/corosync_setup/probe.py tools/setup/corosync_setup/run.py \
-	tools/setup/corosync_setup/settings.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/status.py \
-	tools/setup/corosync_setup/verdict.py tools/setup/corosync_setup/census.py \
-	tools/setup/corosync_setup/survey.py tools/setup/corosync_setup/findings.py \
-	tools/setup/corosync_setup/device.py tools/setup/corosync_setup/qdevice.py \
-	tools/setup/corosync_setup/qnetd.py tools/setup/corosync_setup/unchecked.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/cluster.py \
-	tools/setup/corosync_setup/options.py tools/setup/corosync_setup/pacemaker.py \
-	tools/setup/corosync_setup/reach.py tools/setup/corosync_setup/configure.py \
-	tools/setup/corosync_setup/ids.py tools/setup/corosync_setup/restart.py \
-	tools/setup/corosync_setup/sync.py tools/setup/corosync_setup/past.py \
-	tools/setup/corosync_setup/dissolve.py tools/setup/corosync_setup/uidgid.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/carrier.py \
-	tools/setup/corosync_setup/debs.py tools/setup/corosync_setup/maintenance.py \
-	tools/setup/corosync_setup/obstacles.py tools/setup/corosync_setup/store.py \
-	tools/setup/corosync_setup/switch.py tools/setup/corosync_setup/switch_checks.py \
-	tools/setup/corosync_setup/switch_node.py tools/setup/corosync_setup/libraries.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/fencing.py \
-	tools/setup/corosync_setup/judge.py tools/setup/corosync_setup/picture.py \
-	tools/setup/corosync_setup/remarks.py tools/setup/corosync_setup/service.py \
-	tools/setup/corosync_setup/upgrade.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/witness.py \
-	tools/setup/corosync_setup/witness_advice.py tools/setup/corosync_setup/witness_node.py \
-	tools/setup/corosync_setup/witness_kinds.py tools/setup/corosync_setup/witness_state.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/scheduler.py \
-	tools/setup/corosync_setup/rollback.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/workload.py \
-	tools/setup/corosync_setup/replicas.py tools/setup/corosync_setup/resources.py \
-	tools/setup/corosync_setup/node_state.py
-dist_setupmodules_DATA += tools/setup/corosync_setup/failover.py \
-	tools/setup/corosync_setup/failover_screen.py tools/setup/corosync_setup/fence_delays.py \
-	tools/setup/corosync_setup/silences.py tools/setup/corosync_setup/delays.py
-dist_setupmodules_DATA += \
-	tools/setup/corosync_setup/steps.py tools/setup/corosync_setup/step_leave.py \
-	tools/setup/corosync_setup/step_join.py tools/setup/corosync_setup/step_restart.py \
-	tools/setup/corosync_setup/step_load.py tools/setup/corosync_setup/units.py \
-	tools/setup/corosync_setup/loaded.py tools/setup/corosync_setup/forecast.py \
-	tools/setup/corosync_setup/addresses.py tools/setup/corosync_setup/host_names.py \
-	tools/setup/corosync_setup/paths.py tools/setup/corosync_setup/fallback.py \
-	tools/setup/corosync_setup/fallback_names.py tools/setup/corosync_setup/rules.py
+dist_setupmodules_DATA = \
+	tools/setup/corosync_setup/__init__.py \
+	tools/setup/corosync_setup/addresses.py \
+	tools/setup/corosync_setup/carrier.py \
+	tools/setup/corosync_setup/cluster.py \
+	tools/setup/corosync_setup/fallback.py \
+	tools/setup/corosync_setup/fallback_names.py \
+	tools/setup/corosync_setup/findings.py \
+	tools/setup/corosync_setup/forecast.py \
+	tools/setup/corosync_setup/host.py \
+	tools/setup/corosync_setup/host_names.py \
+	tools/setup/corosync_setup/ids.py \
+	tools/setup/corosync_setup/judge.py \
+	tools/setup/corosync_setup/main.py \
+	tools/setup/corosync_setup/network.py \
+	tools/setup/corosync_setup/options.py \
+	tools/setup/corosync_setup/past.py \
+	tools/setup/corosync_setup/paths.py \
+	tools/setup/corosync_setup/picture.py \
+	tools/setup/corosync_setup/reach.py \
+	tools/setup/corosync_setup/rules.py \
+	tools/setup/corosync_setup/run.py \
+	tools/setup/corosync_setup/settings.py \
+	tools/setup/corosync_setup/uidgid.py \
+	tools/setup/corosync_setup/witness_advice.py \
+	tools/setup/corosync_setup/witness_kinds.py \
+	tools/setup/corosync_setup/witness_state.py
+
+setupagentdir = $(setupmodulesdir)/agent
+dist_setupagent_DATA = \
+	tools/setup/corosync_setup/agent/__init__.py \
+	tools/setup/corosync_setup/agent/core.py \
+	tools/setup/corosync_setup/agent/debs.py \
+	tools/setup/corosync_setup/agent/fallback_ids.py \
+	tools/setup/corosync_setup/agent/fence_delays.py \
+	tools/setup/corosync_setup/agent/fencing.py \
+	tools/setup/corosync_setup/agent/files.py \
+	tools/setup/corosync_setup/agent/libraries.py \
+	tools/setup/corosync_setup/agent/loaded.py \
+	tools/setup/corosync_setup/agent/maintenance.py \
+	tools/setup/corosync_setup/agent/node_state.py \
+	tools/setup/corosync_setup/agent/obstacles.py \
+	tools/setup/corosync_setup/agent/pacemaker.py \
+	tools/setup/corosync_setup/agent/past.py \
+	tools/setup/corosync_setup/agent/probes.py \
+	tools/setup/corosync_setup/agent/qdevice.py \
+	tools/setup/corosync_setup/agent/remarks.py \
+	tools/setup/corosync_setup/agent/replicas.py \
+	tools/setup/corosync_setup/agent/scheduler.py \
+	tools/setup/corosync_setup/agent/server.py \
+	tools/setup/corosync_setup/agent/store.py \
+	tools/setup/corosync_setup/agent/survey.py \
+	tools/setup/corosync_setup/agent/switch.py \
+	tools/setup/corosync_setup/agent/uidgid.py \
+	tools/setup/corosync_setup/agent/units.py \
+	tools/setup/corosync_setup/agent/upgrade.py \
+	tools/setup/corosync_setup/agent/witness.py \
+	tools/setup/corosync_setup/agent/workload.py
+
+setupcommandsdir = $(setupmodulesdir)/commands
+dist_setupcommands_DATA = \
+	tools/setup/corosync_setup/commands/__init__.py \
+	tools/setup/corosync_setup/commands/configure.py \
+	tools/setup/corosync_setup/commands/device.py \
+	tools/setup/corosync_setup/commands/dissolve.py \
+	tools/setup/corosync_setup/commands/members.py \
+	tools/setup/corosync_setup/commands/restart.py \
+	tools/setup/corosync_setup/commands/service.py \
+	tools/setup/corosync_setup/commands/sync.py \
+	tools/setup/corosync_setup/commands/upgrade.py \
+	tools/setup/corosync_setup/commands/witness.py
+
+setupcommondir = $(setupmodulesdir)/common
+dist_setupcommon_DATA = \
+	tools/setup/corosync_setup/common/__init__.py \
+	tools/setup/corosync_setup/common/cib.py \
+	tools/setup/corosync_setup/common/constants.py \
+	tools/setup/corosync_setup/common/crm_mon.py \
+	tools/setup/corosync_setup/common/delays.py \
+	tools/setup/corosync_setup/common/edit.py \
+	tools/setup/corosync_setup/common/fence_delays.py \
+	tools/setup/corosync_setup/common/fencing.py \
+	tools/setup/corosync_setup/common/probe.py \
+	tools/setup/corosync_setup/common/programs.py \
+	tools/setup/corosync_setup/common/protocol.py \
+	tools/setup/corosync_setup/common/quorum.py \
+	tools/setup/corosync_setup/common/remarks.py \
+	tools/setup/corosync_setup/common/sides.py \
+	tools/setup/corosync_setup/common/waiting.py \
+	tools/setup/corosync_setup/common/witness.py
+
+setupservicesdir = $(setupmodulesdir)/services
+dist_setupservices_DATA = \
+	tools/setup/corosync_setup/services/__init__.py \
+	tools/setup/corosync_setup/services/node_state.py \
+	tools/setup/corosync_setup/services/pacemaker.py \
+	tools/setup/corosync_setup/services/qdevice.py \
+	tools/setup/corosync_setup/services/qnetd.py \
+	tools/setup/corosync_setup/services/replicas.py \
+	tools/setup/corosync_setup/services/resources.py \
+	tools/setup/corosync_setup/services/units.py \
+	tools/setup/corosync_setup/services/workload.py
+
+setupstatusdir = $(setupmodulesdir)/status
+dist_setupstatus_DATA = \
+	tools/setup/corosync_setup/status/__init__.py \
+	tools/setup/corosync_setup/status/census.py \
+	tools/setup/corosync_setup/status/command.py \
+	tools/setup/corosync_setup/status/failover.py \
+	tools/setup/corosync_setup/status/failover_screen.py \
+	tools/setup/corosync_setup/status/silences.py \
+	tools/setup/corosync_setup/status/unchecked.py \
+	tools/setup/corosync_setup/status/verdict.py
+
+setupstepsdir = $(setupmodulesdir)/steps
+dist_setupsteps_DATA = \
+	tools/setup/corosync_setup/steps/__init__.py \
+	tools/setup/corosync_setup/steps/join.py \
+	tools/setup/corosync_setup/steps/leave.py \
+	tools/setup/corosync_setup/steps/load.py \
+	tools/setup/corosync_setup/steps/plan.py \
+	tools/setup/corosync_setup/steps/restart.py \
+	tools/setup/corosync_setup/steps/rollback.py
+
+setupswitchdir = $(setupmodulesdir)/switch
+dist_setupswitch_DATA = \
+	tools/setup/corosync_setup/switch/__init__.py \
+	tools/setup/corosync_setup/switch/command.py \
+	tools/setup/corosync_setup/switch/maintenance.py \
+	tools/setup/corosync_setup/switch/obstacles.py \
+	tools/setup/corosync_setup/switch/packages.py \
+	tools/setup/corosync_setup/switch/survey.py
 
 completionsdir = $(datadir)/bash-completion/completions
 dist_completions_DATA = tools/setup/completion/corosync-setup

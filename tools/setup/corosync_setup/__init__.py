@@ -5,81 +5,46 @@
 The command brings itself to each host as an agent, and sends it requests as lines of JSON.  So no
 name and no key is ever part of a command line of a shell.
 
-    main       the command line
-    options    how a module declares its commands
-    cluster    the nodes of this machine's cluster
-    reach      connecting to all nodes at the same time
-    pacemaker  what is asked of Pacemaker
-    commands   the steps of init, add, remove and key
-    dissolve   the steps of remove --dissolve
-    past       what a machine keeps from an earlier cluster
-    status     the screen of status
-    verdict    what status concludes
-    unchecked  the answers that status lacks, and why
-    census     the visits of all nodes, within a fixed time
-    survey     what the agent finds out, with fencing for Pacemaker and sbd
-    findings   its answers
-    libraries  the processes that have loaded the client libraries
-    remarks    what the daemon says about a file
-    picture    the whole cluster as plain data
-    judge      what is dangerous in such a picture
-    rules      what one file means
-    device     the steps of device add and device remove
-    qdevice    corosync-qdevice and its certificates
-    qnetd      the host of corosync-qnetd
-    configure  set and link
-    restart    the restart of one node after the other
-    service    stop and start
-    upgrade    new packages on one node after the other
-    sync       the return of nodes that have missed a change
-    ids        the highest node id that was ever used
-    uidgid     copying uidgid.d
-    node_state recording a new node as down in the CIB
-    run        progress, and the way back after a failure
-    network    the addresses to write into a file
-    settings   what the daemon reads from a file
-    edit       changes in the text of a file
-    host       the connection to an agent
-    delays     warnings about timeouts while a command waits
-    carrier    this program as one file, which travels to the hosts
-    agent      what is done on a host
-    probe      name lookups, and the sockets of an agent
+Each package lists its modules:
 
-    workload   checks the services on top before a node leaves, and after it returns
-    scheduler  asks Pacemaker where the resources would run without a node
-    resources  the status of Pacemaker's resources
-    replicas   the status of replica groups
+    agent/     the code that runs on a host; it imports only common/
+    common/    the formats and helpers that both the agent and the command need
+    commands/  the commands that change a cluster
+    steps/     the steps of these commands, with their checks
+    services/  Pacemaker, replica groups and the quorum device
+    status/    the command status
+    switch/    the command switch
 
-    steps           the plan of a command, which judges its steps
-    step_leave      a daemon stops
-    step_join       a daemon starts
-    step_restart    both in one job
-    step_load       the daemons reload
-    rollback        whether a change of the voters may be rolled back
-    units           the state of the services in systemd
-    loaded          the configuration that a daemon has loaded
-    forecast        the daemon's answers about quorum
-    addresses       the daemon's choice of addresses
-    host_names      the check that these choices agree
-    paths           the test of their ports
-    fallback        the frozen rules of older daemons, with fallback_names for addresses
+The modules here connect to the hosts, and make one model of the cluster:
 
-    failover         what status --failover concludes
-    failover_screen  its screen
-    silences         the longest silences of all nodes
-    fence_delays     the times that Pacemaker adds to a fence
+    main        the command line
+    options     how a module declares its commands
+    carrier     this program as one file, and the part of it that travels to the hosts
+    host        the connection to an agent
+    reach       connecting to all nodes at the same time
+    cluster     the nodes of this machine's cluster
+    run         progress, and the rollback after a failure
 
-    witness         the steps of witness, and of add and remove beside one
-    witness_node    the storage, as one node reaches it
-    witness_state   what a daemon says about it
+    findings    the answers of one host
+    settings    the keys that the daemon reads from a file
+    rules       the meaning of one file
+    picture     the whole cluster as plain data
+    judge       the dangers in such a picture
+    forecast    the daemon's answers about quorum
+    fallback    the frozen rules of older daemons, with fallback_names for addresses
+
+    network     the addresses to write into a file
+    addresses   the daemon's choice of addresses
+    host_names  the check that these choices agree
+    paths       the test of their ports
+
+    past        the files that a machine keeps from an earlier cluster
+    ids         the highest node id that was ever used
+    uidgid      copying uidgid.d
+
+    witness_state   a daemon's report about its witness
+    witness_kinds   storage that is known to stall
     witness_advice  the delays of Pacemaker's fencing
-
-    switch         the steps of switch, in both directions
-    switch_checks  what is checked before and after them
-    switch_node    the daemon and its services on a node
-    obstacles      what would not survive a switch
-    maintenance    Pacemaker's restart while resources run
-    debs, store    the choice of packages, and the exchange of their files
 """
 from typing import NamedTuple
 

@@ -11,8 +11,9 @@ import socket
 from contextlib import suppress
 from typing import Collection, Iterable, Mapping
 
-from . import Failure, probe
-from .fencing import Fencing
+from . import Failure
+from .common import probe
+from .common.fencing import Fencing
 from .findings import Findings, best
 from .forecast import Forecast
 from .host import Host, Unreachable, call_all

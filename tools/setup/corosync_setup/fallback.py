@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Collection, Iterable
 
-from .forecast import DEVICE, NO, WITNESS, YES, Answer
+from .common.quorum import DEVICE, NO, WITNESS, YES, Answer
 from .rules import Rules
 
 if TYPE_CHECKING:

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from . import Failure
-from .edit import Text
-from .fencing import Fencing
-from .host import SURVEY_MARK
-from .remarks import Remarks
+from .common.edit import Text
+from .common.fencing import Fencing
+from .common.protocol import SURVEY_MARK
+from .common.remarks import Remarks
 from .settings import Settings
 from .witness_state import WitnessState
 
@@ -173,3 +173,8 @@ def best(views: list[View]) -> View:
     """Returns the partition with quorum, or else the one that most nodes report."""
     return max(views, default=View(), key=lambda view: (
         view.quorate, views.count(view), len(view.members)))
+
+
+def library_problems(host: str, lines: str) -> list[str]:
+    return [f"{host} runs {line} with the libraries of the other corosync. Restart it."
+            for line in lines.splitlines()]

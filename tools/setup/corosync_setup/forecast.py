@@ -3,38 +3,9 @@
 """Questions about quorum, which the daemon answers through corosync-quorumtool --predict."""
 from __future__ import annotations
 
-import json
-from contextlib import suppress
-from subprocess import CompletedProcess
-from typing import Callable, Iterable, NamedTuple
+from typing import Callable, Iterable
 
-YES, NO, DEVICE, WITNESS = "yes", "no", "device", "witness"
-
-
-class Answer(NamedTuple):
-    """Only an answer about the present has the last two values."""
-
-    quorum: str
-    votes: int
-    needed: int
-    failures_borne: int = 0
-    vital: tuple[int, ...] = ()
-
-    @classmethod
-    def read(cls, text: str) -> Answer | None:
-        with suppress(ValueError, TypeError, LookupError, OverflowError, RecursionError):
-            data = json.loads(text)
-            if data["quorum"] in (YES, NO, DEVICE, WITNESS):
-                return cls(data["quorum"], int(data["votes"]), int(data["needed"]),
-                           int(data.get("failures_borne", 0)),
-                           tuple(map(int, data.get("vital", ()))))
-        return None
-
-
-def predict(run: Callable[..., CompletedProcess[str]], events: str) -> str:
-    """Returns the answer on this machine, or nothing."""
-    text = run("corosync-quorumtool", "--predict", events).stdout
-    return text if Answer.read(text) else ""
+from .common.quorum import Answer
 
 
 def event(verb: str, nodes: Iterable[int], spec: str | None = None) -> str:

@@ -18,17 +18,14 @@ import time
 from contextlib import suppress
 from typing import IO, Any, Callable
 
-from . import Failure, Places, carrier, delays, probe
+from . import Failure, Places, carrier
+from .common import delays, probe
+from .common.protocol import CONNECT_S, MARK, SILENCE_S, SURVEY_MARK, message_read
 
 # ssh may pass the name to a shell, for example in a ProxyCommand.
 DESTINATION = re.compile(r"(\w[\w.-]*@)?[\w:][\w.:-]*", re.ASCII)
-CONNECT_S = 6
 PATIENCE_S = 120
 OVERDUE_S = 11      # Our tools report a daemon that hangs after 10 s.
-# An agent gives up its lock after this silence, in case the command's machine has lost power.
-SILENCE_S = 30
-MARK = b"corosync-setup 1 "
-SURVEY_MARK = b"corosync-setup survey "
 
 
 class Unreachable(Failure):
@@ -37,15 +34,6 @@ class Unreachable(Failure):
 
 class TimedOut(Unreachable):
     pass
-
-
-def message_read(line: bytes) -> tuple[int, str | None, Any] | None:
-    """Returns the number, the request or error, and the data.  None: the line is damaged."""
-    try:
-        number, text, data = json.loads(line)
-    except (ValueError, TypeError, RecursionError):
-        return None
-    return (number, text, data) if type(number) is int and isinstance(text or "", str) else None
 
 
 def is_local(name: str) -> bool:

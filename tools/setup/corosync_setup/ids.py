@@ -10,26 +10,26 @@ from __future__ import annotations
 import re
 
 from . import Failure
+from .common.constants import IDS_FILE
 from .host import Host, call_all
 from .run import Run
 from .settings import Node
 
-FILE = "highest-nodeid"
 # Larger ids are made from addresses.
 COUNTED_MAX = 0xffff
 
 
 def highest(hosts: list[Host], nodes: list[Node]) -> int:
     numbers = [node.id for node in nodes if node.id <= COUNTED_MAX]
-    for host, data in zip(hosts, call_all(hosts, "key_read", FILE)):
+    for host, data in zip(hosts, call_all(hosts, "key_read", IDS_FILE)):
         text = bytes.fromhex(data or "").decode("utf-8-sig", "replace").strip() or "0"
         if not re.fullmatch("[0-9]{1,9}", text):
-            raise Failure(f"{host.name}: The file {FILE} beside corosync.conf holds no number. "
+            raise Failure(f"{host.name}: The file {IDS_FILE} beside corosync.conf holds no number. "
                           "Delete it.")
         numbers.append(int(text))
     return max(numbers, default=0)
 
 
 def store(run: Run, hosts: list[Host], nodes: list[Node]) -> None:
-    run.file_write("note the highest node id", dict.fromkeys(hosts, FILE),
+    run.file_write("note the highest node id", dict.fromkeys(hosts, IDS_FILE),
                    (b"%d\n" % highest(hosts, nodes)).hex())

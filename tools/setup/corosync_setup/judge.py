@@ -12,8 +12,9 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Collection, Iterable, Iterator, Mapping, NamedTuple
 
 from . import fallback
-from .fencing import DISK_UNKNOWN, SBD_USUAL_S
-from .forecast import DEVICE, NO, WITNESS, YES, Answer, Forecast, event
+from .common.fencing import DISK_UNKNOWN, SBD_USUAL_S
+from .common.quorum import DEVICE, NO, WITNESS, YES, Answer
+from .forecast import Forecast, event
 from .rules import Rules
 
 DEVICE_TIMEOUT_MIN_MS = 1250    # corosync-qnetd refuses more frequent heartbeats

@@ -17,11 +17,13 @@ if TYPE_CHECKING:
     from argparse import ArgumentParser
 
 # These modules have commands_add(Commands).
-COMMANDS = "status commands device witness configure restart service upgrade sync switch".split()
+COMMANDS = ["status.command", *(f"commands.{name}" for name in (
+    "members device witness configure restart service upgrade sync").split()), "switch.command"]
 # These have requests(Agent), for their work on a host.  Imports take most of an agent's time, so it
 # loads them in this order until it knows a request.
-REQUESTS = ("survey witness_node units uidgid pacemaker workload qdevice past node_state upgrade "
-            "switch_node maintenance").split()
+REQUESTS = [f"agent.{name}" for name in (
+    "survey witness units uidgid pacemaker workload qdevice past node_state upgrade switch "
+    "maintenance").split()]
 OBJECTS_PER_COLLECTION = 100000     # more than all imports create
 
 
@@ -77,7 +79,7 @@ def main(places: Places, version: str) -> int:
     atexit.register(gc.freeze)      # A collection at the end would only take time.
     if sys.argv[1:2] != ["agent"]:
         return _command(places, version)
-    from .agent import serve
+    from .agent.server import serve
 
     serve(places, sys.argv[2:], hooks(REQUESTS, "requests"))
     return 0

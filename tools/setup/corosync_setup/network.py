@@ -7,8 +7,9 @@ import re
 from ipaddress import IPv4Network, IPv6Network, ip_address
 from typing import Iterable, Union
 
-from . import Failure, probe
-from .edit import Text
+from . import Failure
+from .common import probe
+from .common.edit import Text
 from .host import Host
 from .settings import Node, Settings
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Mapping
 
-from .fencing import Fencing
+from .common.fencing import Fencing
 from .findings import Findings, View
 from .forecast import Forecast
 from .judge import Machine, Picture

@@ -10,7 +10,8 @@ from concurrent.futures import FIRST_COMPLETED, Future, wait
 from threading import Thread
 from typing import Callable, TypeVar
 
-from . import Failure, probe
+from . import Failure
+from .common import probe
 from .host import Host, Unreachable
 from .options import Options
 from .settings import Node

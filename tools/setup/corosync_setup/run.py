@@ -32,16 +32,6 @@ def names(hosts: list[Host]) -> str:
     return ", ".join(host.name for host in hosts)
 
 
-def until(seconds: float, what: str, faults_find: Callable[[], list[str]]) -> None:
-    """Waits until there are no faults.  `what` begins the message if some remain."""
-    began = time.monotonic()
-    while faults := faults_find():
-        waited = time.monotonic() - began
-        if waited > seconds:
-            raise Failure("\n".join([f"{what} in {seconds:.0f} s.", *faults]))
-        time.sleep(min(1, 0.1 + waited / 10))
-
-
 def text_write(host: Host, text: str, mode: int | None) -> Action:
     return host, "text_write", (text, mode or host.mode, host.text)
 

@@ -10,12 +10,13 @@ import re
 from dataclasses import dataclass
 from typing import Any, Container, Iterable, Mapping, Sequence
 
-from . import Failure, fallback, probe
+from . import Failure, fallback
 from .addresses import NUMERIC, Addresses, End
-from .edit import COMMENT, ONE_PER_LINE, Text
+from .common import probe
+from .common.edit import COMMENT, ONE_PER_LINE, Text
+from .common.remarks import Remarks
 from .fallback import WITNESS_NODES_MAX
 from .host import Host
-from .remarks import Remarks
 
 LINKS_MAX = 8
 OFF = {"", "none", "off", "no", "0", "false"}

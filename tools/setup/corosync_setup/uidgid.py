@@ -3,72 +3,9 @@
 """Copies the files of uidgid.d, which name the users who may connect to the daemon."""
 from __future__ import annotations
 
-import functools
-import stat
-import tempfile
-from pathlib import Path
-
-from .agent import Agent, Requests, command, file_write
+from .common.constants import UIDGID
 from .host import Host
 from .run import Run, say
-
-DIRECTORY = "uidgid.d"
-TRIAL_FILE = "totem {\nversion: 2\n}\nnodelist {\nnode {\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}\n"
-Files = dict[str, tuple[str, int]]      # the hexadecimal data and the mode, by the name
-
-
-def _read(directory: Path) -> Files:
-    """Returns the files that the daemon reads."""
-    return {path.name: (path.read_bytes().hex(), stat.S_IMODE(path.stat().st_mode))
-            for path in sorted(directory.glob("[!.]*")) if path.is_file()}
-
-
-def _write(directory: Path, files: Files) -> None:
-    directory.mkdir(0o755, exist_ok=True)
-    for name, (data, mode) in files.items():
-        file_write(directory / name, bytes.fromhex(data), mode)
-
-
-def _delete(directory: Path, names: list[str]) -> None:
-    for name in names:
-        (directory / name).unlink(missing_ok=True)
-
-
-def _error(files: Files) -> str | None:
-    """Returns why the daemon of this host would not start with these files."""
-    with tempfile.TemporaryDirectory() as trial:
-        Path(trial, "corosync.conf").write_text(TRIAL_FILE)
-        _write(Path(trial, DIRECTORY), files)
-        done = command("corosync", "--print", "-c", f"{trial}/corosync.conf")
-    if done.returncode == 0:
-        return None
-    errors = [line for line in done.stderr.splitlines() if line.startswith("error")]
-    return "\n".join(["The daemon would not start with it.", *errors]).replace(f"{trial}/", "")
-
-
-def _choose(directory: Path, offered: Files) -> tuple[Files, dict[str, str]]:
-    """Returns the files to write here, and the reason for each one that must be left out."""
-    own, taken = _read(directory), {path.name for path in directory.glob("*")}
-    chosen: Files = {}
-    refused = {}
-    for name, file in offered.items():
-        if name in own and own[name][0] == file[0]:
-            continue
-        if name in taken:
-            refused[name] = "It keeps its own file of that name, which differs."
-        elif error := _error({**own, **chosen, name: file}):
-            refused[name] = error
-        else:
-            chosen[name] = file
-    return chosen, refused
-
-
-def requests(agent: Agent) -> Requests:
-    directory = agent.directory / DIRECTORY
-    return {"uidgid_read": functools.partial(_read, directory),
-            "uidgid_choose": functools.partial(_choose, directory),
-            "uidgid_write": functools.partial(_write, directory),
-            "uidgid_delete": functools.partial(_delete, directory)}
 
 
 def copy(run: Run, source: Host, targets: list[Host]) -> None:
@@ -80,7 +17,7 @@ def copy(run: Run, source: Host, targets: list[Host]) -> None:
     for host in targets:
         chosen[host], refused = host.call("uidgid_choose", offered)
         for name, why in refused.items():
-            say(f"Warning: {host.name} does not get {DIRECTORY}/{name} of {source.name}. {why}")
-    for host in run.step(f"add files to {DIRECTORY}", [host for host in chosen if chosen[host]]):
+            say(f"Warning: {host.name} does not get {UIDGID}/{name} of {source.name}. {why}")
+    for host in run.step(f"add files to {UIDGID}", [host for host in chosen if chosen[host]]):
         run.way_back.append((host, "uidgid_delete", ([*chosen[host]],)))
         host.call("uidgid_write", chosen[host])

@@ -7,7 +7,7 @@ import re
 from typing import Iterator
 from xml.etree.ElementTree import Element, tostring
 
-from .fencing import Fencing, with_options
+from .common.fencing import Fencing, with_options
 
 
 def _option(cib: Element, name: str) -> str | None:

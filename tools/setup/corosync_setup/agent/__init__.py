@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The code that runs on a host, as root.  It imports only common/.
+
+A module with requests(Agent) is listed in main.REQUESTS.  Most serve the command's module of the
+same name.
+
+    server    the loop that answers requests
+    core      the lock, the configuration and the daemon, with files, remarks and fallback_ids
+    survey    the answers for status and the judge, with fencing, fence_delays, libraries and loaded
+    probes    datagrams that test ports
+    workload  the services on top, with scheduler and replicas
+    switch    the daemon and its services in a switch, with obstacles, debs and store
+
+    maintenance, node_state, pacemaker, past, qdevice, uidgid, units, upgrade, witness
+"""

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Queries and controls the Pacemaker of a host."""
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+
+from .. import Failure
+from ..common import delays
+from ..common.cib import CIB_FILE, forgetting, xml_read
+from ..common.crm_mon import Status
+from ..common.programs import command, command_within, must
+from .core import Agent, Requests
+
+STATUS_S = 30
+
+
+def _controller() -> str:
+    """Returns the state of this node's controller, or nothing."""
+    name = command("crm_node", "--name").stdout.strip()
+    done = command("crmadmin", "--quiet", f"--status={name}")
+    return next((word for word in (done.stdout + done.stderr).split() if word[:2] == "S_"), "")
+
+
+def _is(state: str) -> bool:
+    return command("systemctl", f"is-{state}", "pacemaker").returncode == 0
+
+
+def _has_ended() -> bool:
+    """Whether Pacemaker neither runs nor is about to be started."""
+    shown = command("systemctl", "show", "--property=ActiveState,Job", "pacemaker").stdout.split()
+    return "Job=" in shown and ("ActiveState=failed" in shown or "ActiveState=inactive" in shown)
+
+
+def status_xml(**environment: str) -> str:
+    """The fencing history would need an answer from the fencer."""
+    done = command_within(STATUS_S, "crm_mon", "--output-as=xml", "--inactive",
+                          "--exclude=fencing", **environment)
+    if done.returncode != 0:
+        errors = re.findall(r"<error>(.*?)</error>", done.stdout, re.S)
+        raise Failure(f"crm_mon failed: {' '.join(errors) or done.stderr.strip()}")
+    return done.stdout
+
+
+def _blocked() -> str | None:
+    """Pacemaker no longer answers near the end of its stop."""
+    try:
+        now, own = Status(xml_read(status_xml())), must("crm_node", "--name").strip()
+    except (Failure, subprocess.TimeoutExpired):
+        return None
+    for text in now.stop_suspects(own):
+        delays.report(text)
+    return now.stop_obstacle(own)
+
+
+def _sbd_failure() -> list[str] | None:
+    """Returns the last messages of sbd, if it is enabled and has failed."""
+    unit = dict(re.findall(r"(\w+)=(.*)", command(
+        "systemctl", "show", "--property=ActiveState,Job,RequiredBy", "sbd").stdout))
+    has_failed = unit.get("ActiveState") == "failed" and not unit.get("Job")
+    if not has_failed or not unit.get("RequiredBy"):
+        return None
+    return command("journalctl", "--boot", "--quiet", "--identifier=sbd", "--lines=2",
+                   "--output=cat").stdout.splitlines()
+
+
+def _unmanaged() -> list[str]:
+    """Returns the resources that would go on running here after Pacemaker's stop."""
+    return Status(xml_read(status_xml())).unmanaged(must("crm_node", "--name").strip())
+
+
+def _failed_service() -> str | None:
+    """Names the service whose failure has kept Pacemaker from stopping its resources here."""
+    has_run = command("journalctl", "--boot", "--quiet", "--unit=pacemaker",
+                      "--lines=1").stdout.strip()
+    for unit in ("corosync", "pacemaker") if has_run else ():
+        result = command("systemctl", "show", "--value", "--property=Result", unit).stdout.strip()
+        if result not in ("", "success"):
+            return unit
+    return None
+
+
+def _known(number: int) -> str | None:
+    """Returns the name under which the controller or the configuration has the node."""
+    stored = [] if _is("active") else ["env", f"CIB_file={CIB_FILE}"]
+    if stored and not (os.path.exists(CIB_FILE) and shutil.which("cibadmin")):
+        return None
+    cache = "" if stored else must("crm_node", "--list")
+    if cached := re.search(rf"^{number} (\S+)", cache, re.M):
+        return cached[1]
+    node = xml_read(must(*stored, "cibadmin", "--query")).find(f".//nodes/node[@id='{number}']")
+    return None if node is None else node.get("uname", str(number))
+
+
+def requests(agent: Agent) -> Requests:
+    return {
+        "pacemaker_is": _is, "pacemaker_unmanaged": _unmanaged, "pacemaker_known": _known,
+        "pacemaker_forget": lambda number, name: must(*forgetting(_is("active"), number, name)),
+        "pacemaker_status": status_xml, "pacemaker_blocked": _blocked,
+        "pacemaker_sbd_failure": _sbd_failure, "pacemaker_failed_service": _failed_service,
+        "pacemaker_cib": lambda: must("cibadmin", "--query"),
+        "pacemaker_controller": _controller, "pacemaker_has_ended": _has_ended,
+        "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),
+        "pacemaker_state": lambda: command("systemctl", "is-active", "pacemaker").stdout.strip(),
+        "pacemaker_maintenance": lambda on: must(
+            "crm_attribute", "--type=crm_config", "--name=maintenance-mode",
+            "--update=true" if on else "--delete")}

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Asks Pacemaker's scheduler where the resources would run after nodes have shut down."""
+from __future__ import annotations
+
+import re
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+from xml.etree import ElementTree
+
+from .. import Failure
+from ..common.programs import must
+from . import pacemaker
+
+# These attributes of nodes and resources describe a fault or a maintenance.
+OBSTACLE = re.compile(r"standby|maintenance|is-managed|shutdown|terminate"
+                      r"|(#health|fail-count-|last-failure-).*")
+
+
+def _child(parent: ElementTree.Element, tag: str, name: str) -> ElementTree.Element:
+    found = parent.find(tag)
+    return ElementTree.SubElement(parent, tag, id=name) if found is None else found
+
+
+def _attribute_set(state: ElementTree.Element, name: str, value: str) -> None:
+    number = state.get("id", "")
+    attributes = _child(_child(state, "transient_attributes", number), "instance_attributes",
+                        f"status-{number}")
+    attributes[:] = [old for old in attributes if old.get("name") != name]
+    ElementTree.SubElement(attributes, "nvpair", id=f"corosync-setup-{number}-{len(attributes)}",
+                           name=name, value=value)
+
+
+def _options_reset(config: ElementTree.Element) -> None:
+    """Only symmetric-cluster belongs to the constraints."""
+    kept = config.findall(".//nvpair[@name='symmetric-cluster']")
+    config.clear()
+    options = ElementTree.SubElement(config, "cluster_property_set", id="corosync-setup")
+    options.extend(kept)
+    for name, value in ("stonith-enabled", "false"), ("no-quorum-policy", "ignore"):
+        ElementTree.SubElement(options, "nvpair", id=f"corosync-setup-{name}", name=name,
+                               value=value)
+
+
+def _idealise(cib: ElementTree.Element, names: list[str]) -> None:
+    """Makes a new cluster in which only the constraints limit placement.
+
+    All nodes are online, and have the measurements of the named ones, such as their connectivity
+    and promotion scores.
+    """
+    for config in cib.findall("configuration/crm_config"):
+        _options_reset(config)
+    for pairs in cib.findall(".//nvpair/.."):
+        pairs[:] = [pair for pair in pairs if not OBSTACLE.fullmatch(pair.get("name", ""))]
+    states = cib.findall("status/node_state")
+    measured = {pair.get("name", ""): pair.get("value", "")
+                for state in sorted(states, key=lambda each: each.get("uname") in names)
+                for pair in state.iter("nvpair")}
+    measured.update({name: "1" for pair in cib.iter("nvpair")
+                     if (name := pair.get("name", "")).startswith("master-")})
+    for state in states:
+        state[:] = []
+        state.attrib.update(in_ccm="true", crmd="online", join="member", expected="member")
+        for name, value in measured.items():
+            _attribute_set(state, name, value)
+
+
+def _simulate(names: list[str], is_ideal: bool) -> str:
+    cib = ElementTree.fromstring(must("cibadmin", "--query"))
+    if is_ideal:
+        _idealise(cib, names)
+    for state in cib.iterfind("status/node_state"):
+        if state.get("uname") in names:
+            _attribute_set(state, "shutdown", str(int(time.time())))
+    with tempfile.TemporaryDirectory() as directory:
+        before, after = Path(directory, "before.xml"), Path(directory, "after.xml")
+        before.write_bytes(ElementTree.tostring(cib))
+        # A new cluster needs a second transition for what depends on a promotion.
+        for _ in range(2 if is_ideal else 1):
+            must("env", f"TMPDIR={directory}", "crm_simulate", "--quiet", "--simulate",
+                 f"--xml-file={before}", f"--save-output={after}")
+            after.replace(before)
+        return pacemaker.status_xml(CIB_file=str(before))
+
+
+def forecast(names: list[str], is_ideal: bool) -> dict[str, str]:
+    """Changes only a copy of the CIB.  Returns "status" or "error"."""
+    try:
+        return {"status": _simulate(names, is_ideal)}
+    except (Failure, OSError, ValueError, ElementTree.ParseError,
+            subprocess.TimeoutExpired) as error:
+        return {"error": str(error)}

@@ -1,0 +1,281 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The agent's part of a switch: the daemon, and the services that use it."""
+from __future__ import annotations
+
+import functools
+import json
+import os
+import re
+import shutil
+import signal
+from contextlib import suppress
+from pathlib import Path
+from subprocess import DEVNULL, Popen, TimeoutExpired
+from typing import Any
+
+from .. import Failure
+from ..common.programs import command, must
+from ..common.protocol import SILENCE_S
+from ..common.sides import OURS, PACEMAKER, THEIRS, side_of
+from ..common.waiting import until
+from . import debs, libraries, obstacles, remarks
+from .core import Agent, Requests
+from .obstacles import read, show
+from .store import Store
+
+START_PATIENCE_S = 15
+DELAY_PATIENCE_S = 90
+STARTING = ["start-pre"], ["start"]
+OWN_STEPS = "corosync.service", "sbd.service", PACEMAKER
+PID_FILE = Path("/run/corosync.pid")
+
+
+def _runs(unit: str) -> bool:
+    return show(unit, "ActiveState") not in (["inactive"], ["failed"])
+
+
+def _dependents() -> list[str]:
+    """Returns the units that systemd stops with the daemon.  sbd also starts with it."""
+    units = ["corosync.service"]
+    for unit in units:
+        units += filter(_runs, set(show(unit, "RequiredBy", "BoundBy", "ConsistsOf")) - set(units))
+    return [unit for unit in units[1:] if unit != "sbd.service"]
+
+
+def _members() -> list[tuple[str, int, int]]:
+    """Returns the group, the pid and the node of each."""
+    members, group = [], ""
+    for line in command("corosync-cpgtool").stdout.split("\n")[1:]:
+        if found := re.match(r"\t\t *(\d+)\t *(\d+)", line):
+            members.append((group, int(found[1]), int(found[2])))
+        else:
+            group = line
+    return members
+
+
+def _service_of(pid: int) -> str | None:
+    """A login or a resource lies in the control group of a service that would not restart it."""
+    unit = libraries.unit_of(pid)
+    with suppress(OSError):
+        if unit and show(unit, "Transient") == ["no"]:
+            main = int(show(unit, "MainPID")[0])
+            if main and os.getsid(main) == os.getsid(pid) and unit != PACEMAKER:
+                return unit
+    return None
+
+
+def _is_service(process: libraries.Process) -> bool:
+    """A monitoring agent or a timer that has merely called a tool needs no restart."""
+    if process.unit is None or process.unit in OWN_STEPS:
+        return False
+    facts = show(process.unit, "MainPID", "Type")
+    return str(process.pid) in facts and "oneshot" not in facts and bool(_service_of(process.pid))
+
+
+def _services(only_stale: bool) -> set[str]:
+    """Returns the services that have the libraries, even if no daemon runs."""
+    return {str(process.unit) for process in libraries.processes()
+            if (process.is_stale or not only_stale) and _is_service(process)}
+
+
+def _clients(node: int) -> tuple[list[str], list[str]]:
+    """Returns the units to restart, and the reasons why other programs would be lost."""
+    units, reasons = {*_dependents(), *_services(only_stale=False)}, []
+    for pid, group in {pid: group for group, pid, at in _members() if at == node}.items():
+        name = read(Path(f"/proc/{pid}/comm")).strip()
+        if not name or name == "sbd" or (name.startswith("pacemaker") and PACEMAKER in units):
+            continue
+        if unit := _service_of(pid):
+            units.add(unit)
+        else:
+            reasons.append(f"The process {pid} ({name!r}) is in the group {group!r}, and no "
+                           "service would start it again with the other library. Stop it first.")
+    return sorted(units), reasons
+
+
+def _view() -> dict[str, Any]:
+    text = command("corosync-quorumtool", "-s", "-i").stdout
+    return {"quorate": bool(re.search(r"^Quorate: +Yes", text, re.M)),
+            "votes": sum(map(int, re.findall(r"^Total votes: +(\d+)", text, re.M))),
+            "members": sorted(map(int, re.findall(r"^ *([1-9]\d*) ", text, re.M)))}
+
+
+def _daemon_read(name: str) -> str:
+    return read(Path("/proc", *show("corosync", "MainPID"), name))
+
+
+def _has_unit() -> bool:
+    """Without the unit, systemd generates one that calls the init script."""
+    return any(os.path.isfile(path) and not path.startswith("/run/systemd/generator")
+               for path in show("corosync", "FragmentPath"))
+
+
+def _unit_copies() -> list[str]:
+    """`systemctl edit --full` leaves such a file."""
+    return [path for path in show("corosync", "FragmentPath") if path.startswith("/etc/")]
+
+
+def _side() -> str | None:
+    """Returns the side of the daemon that the unit runs.  Only the distribution's uses knet."""
+    maps = _has_unit() and _daemon_read("maps")
+    return None if not maps else THEIRS if "/libknet." in maps else OURS
+
+
+def _daemon_pid() -> int | None:
+    """Both daemons write the file, however they were started.  A zombie has no mappings."""
+    pid = read(PID_FILE).strip()
+    is_daemon = pid.isdecimal() and read(Path("/proc", pid, "comm")) == "corosync\n"
+    return int(pid) if is_daemon and read(Path("/proc", pid, "maps")) else None
+
+
+def _daemon_stop() -> None:
+    """systemd does not stop a daemon that the init script or a user has started."""
+    must("systemctl", "stop", "corosync")
+    if pid := _daemon_pid():
+        with suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGTERM)
+        until(START_PATIENCE_S, "corosync has not stopped",
+              lambda: [f"It runs outside its unit, as process {pid}."] * (_daemon_pid() == pid))
+
+
+def _daemon_start() -> bool:
+    """Steps of the unit may delay the start, and their time does not count against the daemon."""
+    patience_s = START_PATIENCE_S
+    # Our unit starts a failed daemon again, and may have done so with the old files.
+    with Popen(["systemctl", "restart", "corosync"], stdin=DEVNULL, stdout=DEVNULL) as job:
+        for _ in range(DELAY_PATIENCE_S):
+            with suppress(TimeoutExpired):
+                return job.wait(1) == 0
+            patience_s -= show("corosync", "MainPID") != ["0"]
+            if patience_s == 0:
+                break
+        job.kill()
+    return False
+
+
+def _faults(side: str, needs_daemon: bool) -> list[str]:
+    """Returns what is wrong with a node that should be on that side."""
+    faults = [f"dpkg does not find {path}. Reinstall its package." for path in debs.missing()]
+    faults += [f"The package {name} is not fully installed: see 'dpkg -l'."
+               for name, (_, state) in debs.installed().items() if state[1:] != "i"]
+    if not _has_unit():
+        faults.append("systemd has no unit file for corosync: see 'systemctl status corosync'.")
+    elif needs_daemon and _side() != side:
+        faults.append("corosync.service does not run the daemon: see 'systemctl status corosync'.")
+    return faults
+
+
+class Switcher:
+    def __init__(self, agent: Agent) -> None:
+        self.agent, self.store = agent, Store(Path("/"))
+        self.started: set[str] = set()
+
+    def begin(self) -> dict[str, object]:
+        os.umask(0o022)
+        os.environ.update(LC_ALL="C", PATH=f"{os.environ['PATH']}:/sbin")
+        if not shutil.which("dpkg") or "corosync" not in debs.installed():
+            raise Failure("The switch needs a corosync that was installed as a Debian package.")
+        # The agent of an interrupted run may still be installing packages.
+        self.agent.lock(2 * SILENCE_S)
+        return self.agent.look()
+
+    def facts(self) -> dict[str, Any]:
+        return {"journal": self.store.journal_read(), "running": _side(),
+                "has_daemon": bool(_daemon_pid()),
+                "version": debs.installed()["corosync"][0],
+                "boot": read(Path("/proc/sys/kernel/random/boot_id")),
+                "obstacles": list(obstacles.of_node(self.store.root))}
+
+    def state(self) -> tuple[str | None, bool]:
+        """Returns the side that runs with its own files, and whether Pacemaker runs."""
+        side = _side()
+        # After a boot with our unit, its watchdog would soon end the distribution's daemon.
+        if side and (self.store.differing(side, False)
+                     or (side == THEIRS and "WATCHDOG_USEC=" in _daemon_read("environ"))):
+            side = None
+        return side, _runs(PACEMAKER)
+
+    def keys(self) -> str:
+        """A node that has reached the goal already has not collected any packages."""
+        if self.store.top == self.store.home and not self.store.journal.exists():
+            is_ours = side_of(debs.installed()["corosync"][0]) == OURS
+            return must("corosync", "--print") if is_ours else must("corosync-cmapctl")
+        return self.store.daemon_ask(OURS, "--print")[0]
+
+    def units_place(self, side: str) -> None:
+        self.store.place(self.store.differing(side, True))
+        must("systemctl", "daemon-reload")
+
+    def prepare(self, side: str) -> None:
+        if units := _dependents():
+            must("systemctl", "stop", "--", *units)
+        self.store.divert(True)
+        self.units_place(side)
+
+    def restart(self, side: str, units: list[str]) -> None:
+        """This is one request, so that the end of the command leaves no node without a daemon."""
+        files = self.store.differing(side, False)
+        command("systemctl", "reset-failed", "--", "corosync", *units)
+        _daemon_stop()
+        self.store.place(files)
+        if not _daemon_start():
+            raise Failure("corosync does not start. 'journalctl -u corosync' shows the reason.")
+        if units := [unit for unit in units if unit != PACEMAKER]:
+            must("systemctl", "--no-block", "restart", "--", *units)
+
+    def start(self, units: list[str]) -> None:
+        """A node that was converted by hand keeps its daemon, but may have stale services."""
+        stale = [unit for unit in _services(only_stale=True) if not show(unit, "Job")]
+        self.started = {*units, *stale}
+        for action, chosen in ("restart", stale), ("start", units):
+            if chosen:
+                must("systemctl", "--no-block", action, "--", *chosen)
+
+    def starting(self) -> list[str]:
+        return [*(unit for unit in ("sbd", "pacemaker") if show(unit, "SubState") in STARTING),
+                *(unit for unit in sorted(self.started - {PACEMAKER}) if show(unit, "Job"))]
+
+    def replace(self, side: str) -> None:
+        """Converts a machine without corosync.conf.  pmxcfs would adopt the sample of a package."""
+        had_file = os.path.lexists(self.agent.file)
+        try:
+            self.store.install(side)
+        finally:
+            if not had_file:
+                self.agent.file.unlink(missing_ok=True)
+        self.store.place(self.store.differing(side, False))
+        self.units_place(side)
+        self.start([])
+
+    def verify(self, side: str, needs_daemon: bool) -> dict[str, Any]:
+        return {"copies": _unit_copies(),
+                "faults": _faults(side, needs_daemon), "stale": libraries.stale(),
+                "stopped": [unit for unit in sorted(self.started) if not _runs(unit)]}
+
+    def release(self, side: str) -> bool:
+        """Returns whether the next upgrade by apt would change the side."""
+        self.units_place(side)
+        must("ldconfig")
+        self.store.release()
+        self.store.register(side)
+        offered = re.findall(r"Candidate: (\S+)", command("apt-cache", "policy", "corosync").stdout)
+        return any(side_of(version) != side for version in offered)
+
+
+def requests(agent: Agent) -> Requests:
+    node = Switcher(agent)
+    store = node.store
+    table: Requests = {
+        "begin": node.begin, "facts": node.facts, "state": node.state, "keys": node.keys,
+        "prepare": node.prepare, "restart": node.restart, "release": node.release,
+        "draft": store.draft, "receive": store.receive, "collect": store.collect,
+        "keep": store.keep, "journal": store.journal_write, "install": store.install,
+        "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
+        "silence": lambda: json.loads(remarks.ask(
+            functools.partial(store.daemon_run, OURS), str(agent.file)))["silence_ms"],
+        "starting": node.starting, "has": shutil.which, "clients": _clients, "view": _view,
+        "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
+        "start": node.start, "replace": node.replace, "verify": node.verify,
+        "resume": store.resume}
+    return {f"switch_{name}": work for name, work in table.items()}

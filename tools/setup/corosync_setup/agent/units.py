@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Queries and starts corosync's systemd unit, and the units that depend on it."""
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+from ..common.programs import command, must
+from .core import Agent, Requests
+
+
+def _units() -> dict[str, dict[str, str]]:
+    """Returns the state of corosync, and of the services that restart with it."""
+    others = must("systemctl", "show", "--value", "--property=RequiredBy,BoundBy,ConsistsOf",
+                  "corosync").split()
+    shown = must("systemctl", "show", "--property=Id,ActiveState,Job", "--", "corosync", *others)
+    units = [dict(re.findall(r"(\w+)=(.*)", part)) for part in shown.split("\n\n")]
+    return {unit["Id"].removesuffix(".service"): unit for unit in units}
+
+
+def _votes() -> Any:
+    try:
+        return json.loads(command("corosync-quorumtool", "-s", "--json").stdout)
+    except ValueError:
+        return {"quorate": False, "members": []}
+
+
+def requests(agent: Agent) -> Requests:
+    return {"restart": lambda: must("systemctl", "--no-block", "restart", "corosync"),
+            "start": lambda: must("systemctl", "--no-block", "start", "corosync"),
+            "restart_check": lambda: must("corosync", "-t", "-c", str(agent.file)),
+            "restart_units": _units,
+            "restart_votes": _votes,        # for the commands of 0.2.0
+            "restart_lockspaces": lambda: [path.name for path in Path("/sys/kernel/dlm").glob("*")]}

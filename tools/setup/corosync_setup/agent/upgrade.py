@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Installs newer packages while the old daemon runs."""
+from __future__ import annotations
+
+import atexit
+import base64
+import os
+import shutil
+import tempfile
+from pathlib import Path
+
+from .. import Failure
+from ..common.programs import command_within, must
+from ..common.sides import OURS, side_of
+from . import debs, obstacles
+from .core import Agent, Requests
+from .store import Store
+
+# dpkg is never cut short.  Its scripts restart nothing while systemctl is offline.
+QUIET = {"SYSTEMD_OFFLINE": "1", "DEBIAN_FRONTEND": "noninteractive"}
+
+
+class Upgrader:
+    def __init__(self) -> None:
+        self.words: list[str] = []
+
+    def _apt(self, *options: str) -> None:
+        done = command_within(None, "apt-get", "--yes", "--no-remove", "--no-install-recommends",
+                              *options, "--option=Dpkg::Options::=--force-confold", *self.words,
+                              **QUIET)
+        if done.returncode != 0:
+            raise Failure("apt cannot install the packages:\n"
+                          + (done.stdout + done.stderr).strip())
+
+    def plan(self, files: dict[str, str]) -> tuple[str, bool]:
+        """Returns the new version, and whether the node still needs it."""
+        os.umask(0o022)
+        if not shutil.which("dpkg") or "corosync" not in (present := debs.installed()):
+            raise Failure("The upgrade needs a corosync that was installed as a Debian package.")
+        self.given = Path(tempfile.mkdtemp())
+        atexit.register(shutil.rmtree, self.given, True)
+        self.given.chmod(0o755)
+        sources = debs.Sources([self.given])
+        for name, data in files.items():
+            if name.endswith(sources.endings):
+                (self.given / Path(name).name).write_bytes(base64.b64decode(data))
+        offered = {name: versions for name in present if (versions := sources.given(name))}
+        if len(offered.get("corosync", ())) != 1 or side_of(
+                version := offered["corosync"][0]) != OURS:
+            raise Failure("The directory needs one version of the packages for this machine.")
+        if debs.is_newer(present["corosync"][0], version):
+            raise Failure(f"It has {present['corosync'][0]}, which is newer than {version}.")
+        self.words = [*(f"--with-source={file}" for file in self.given.iterdir()), "install",
+                      *(f"{name}={version}" for name in offered)]
+        self._apt("--simulate")
+        program = f"/proc/{obstacles.show('corosync', 'MainPID')[0]}/exe"
+        return version, any(present[name] != (version, "ii") for name in offered) or (
+            os.path.exists(program) and os.readlink(program).endswith(" (deleted)"))
+
+    def install(self) -> None:
+        """After a power failure within dpkg, apt demands that dpkg first completes what it can."""
+        if any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
+            command_within(None, "dpkg", "--force-confold", "--configure", "--pending", **QUIET)
+        self._apt()
+        must("systemctl", "daemon-reload")
+        Store(Path("/")).upgraded(self.given)
+
+
+def requests(agent: Agent) -> Requests:
+    node = Upgrader()
+    return {"upgrade_plan": node.plan, "upgrade_install": node.install}

@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The commands that change a cluster.  A module with commands_add() is listed in main.COMMANDS.
+
+    members    init, add, remove and key
+    dissolve   remove --dissolve
+    configure  set and link
+    service    stop and start
+
+    device, restart, sync, upgrade, witness: the commands of these names
+"""

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The command remove --dissolve."""
+from __future__ import annotations
+
+from .. import Failure, past
+from ..cluster import Cluster, node_names
+from ..host import Host
+from ..options import Options
+from ..run import Run, names, reason
+from ..services import qdevice
+from ..settings import WITNESS, WITNESS_ID, Settings
+from ..steps.leave import FinalLeave
+from ..steps.plan import Plan
+
+
+def last_file(cluster: Cluster, host: Host) -> Settings | None:
+    """An interrupted run may have set the file aside already."""
+    text = host.text or host.text_before
+    return cluster.read(host, text) if text else None
+
+
+def _files(cluster: Cluster, run: Run) -> list[Settings]:
+    """This machine may have been removed while it was off, and must not end the others' cluster."""
+    own, hosts = cluster.own, cluster.gather(cluster.own.nodes)
+    if cluster.local not in hosts.values():
+        raise Failure("This machine has no address of the node list. Run the command on a member.")
+    files = [file for host in hosts.values() if (file := last_file(cluster, host))
+             and len(file.nodes) == len(own.nodes) and all(map(own.has, file.nodes))]
+    if others := [host for host in hosts.values() if all(host is not f.host for f in files)]:
+        raise Failure(f"The node list of this machine is not that of {names(others)}. Run "
+                      "'corosync-setup sync' or 'remove' on a member first. To clear only this "
+                      f"machine, run: {past.BY_HAND}")
+    if absent := node_names(cluster.absent):
+        if not cluster.options.force:
+            raise Failure(f"{absent} would keep the cluster's configuration, and could start its "
+                          "resources. Start the missing machines, or use --force.")
+        run.advice.append(f"Run on {absent}: {past.BY_HAND}")
+    # The command can be repeated as long as this machine has its file.
+    return sorted(files, key=lambda file: file.host is cluster.local)
+
+
+def dissolve(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    own = cluster.own
+    if options.host and [own.node(options.host[0].rpartition("@")[2])] != own.nodes:
+        raise Failure("--dissolve ends the whole cluster, so only the last node may be named.")
+    files = _files(cluster, run)
+    hosts = [file.host for file in files]
+    plan, leave = Plan(cluster, run), FinalLeave(dict(enumerate(hosts)), is_judged=False)
+    plan.check(leave)
+    leave.prepare(plan)
+    run.keep()
+    try:
+        plan.confirm(leave)
+        leave.act(plan)
+        if own.has_device:
+            qdevice.retire(run, hosts)
+        past.leave(run, files)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\nRun the same command again to end the cluster.") from None
+    if WITNESS in own.keys:
+        run.advice.append("The witness stays. When no node runs any more, erase it with: "
+                          f"corosync-witness erase {own.keys[WITNESS]} "
+                          + own.keys.get(WITNESS_ID, "ID"))
+    return f"The cluster has ended on {names(hosts)}."

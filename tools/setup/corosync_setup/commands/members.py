@@ -1,0 +1,415 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The commands init, add, remove and key.
+
+Each one works out the state that it wants, and does only the steps that are missing.  So a second
+run completes an interrupted one without a journal.
+"""
+from __future__ import annotations
+
+import secrets
+import socket
+import time
+from contextlib import nullcontext
+from itertools import count
+
+from .. import Failure, ids, network, options as kinds, past, uidgid
+from ..cluster import Cluster, changes_show, equal_check, keys_read, node_names, pair_note
+from ..common import probe
+from ..host import Host, Unreachable, call_all
+from ..options import HOST_HELP, Commands, Options
+from ..picture import rules_of
+from ..run import Run, names, reason, say
+from ..services import node_state, pacemaker, qdevice
+from ..settings import WITNESS, Node, Settings
+from ..status import failover
+from ..steps.join import FirstJoin
+from ..steps.leave import FinalLeave
+from ..steps.load import NEW_KEY, Load
+from ..steps.plan import Plan
+from . import dissolve, witness
+
+KEY_BYTES = 256
+GROW = "To add a machine to that cluster, run 'corosync-setup add HOST' on a member."
+CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup sync'."
+
+
+def _changed(cluster: Cluster, node: Node, present: bool, two_node: bool, run: Run
+             ) -> dict[int, Settings]:
+    files = {n: file.changed(node, present, two_node) for n, file in cluster.numbered().items()}
+    first = next(iter(files.values()))
+    equal_check(list(files.values()))
+    changes_show(run, first.host.text, first.text)
+    return files
+
+
+def _two_nodes_check(file: Settings, options: Options) -> None:
+    if options.two_node and len(file.nodes) != 2:
+        raise Failure(f"--two-node does not suit a cluster of {len(file.nodes)} nodes.")
+    if file.has_device:
+        if options.two_node:
+            raise Failure("--two-node does not suit a cluster with a quorum device.")
+        if len(file.nodes) % 2 and file.keys.get("quorum.device.net.algorithm") != "lms":
+            say("Note: With an odd number of nodes, the device's algorithm ffsplit bears no more "
+                "failures than the nodes alone. 'device remove' and 'device add' change it to lms.")
+    elif len(file.nodes) == 2 and WITNESS not in file.keys and not file.is_on("quorum.two_node"):
+        pair_note(file)
+
+
+def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:
+    """Whether the host still needs the file.  A host of another cluster is refused."""
+    if host.text is not None:
+        file = Settings(host, host.text)
+        if not file.difference(wanted):
+            return False
+        if not file.is_example:
+            raise Failure(f"{host.name} has the configuration of a cluster already "
+                          f"({file.keys.get('totem.cluster_name', 'without a name')}). {advice}\n"
+                          "If that configuration is no longer needed, stop corosync there and "
+                          "delete corosync.conf.")
+    return True
+
+
+def _node_make(host: Host, number: int, addresses: dict[int, str]) -> Node:
+    if len(set(addresses.values())) < len(addresses):
+        raise Failure(f"{host.name} does not have an address of its own for each link.")
+    is_address = ":" in host.name or host.name.replace(".", "").isdigit()
+    return Node.make(host.hostname if is_address else host.name, number, addresses)
+
+
+def _first_file(options: Options, hosts: list[Host], given: list[list[str]]) -> Settings:
+    lists = [network.addresses_given(host, words, options.links)
+             or [*filter(None, [network.address_by_name(host)])]
+             for host, words in zip(hosts, given)]
+    # If no name has a usable address, the default route decides.  Nothing is sent there.
+    known = next((addresses[0] for addresses in lists if addresses), network.FAR_AWAY)
+    nodes = [_node_make(host, number, dict(enumerate(
+             addresses or [network.address_towards(host, 0, known)])))
+             for number, host, addresses in zip(count(1), hosts, lists)]
+    if len({len(node.addresses) for node in nodes}) > 1:
+        raise Failure("All hosts need the same number of addresses.")
+    return Settings.first(hosts[0], options.name, nodes, options.two_node)
+
+
+def init(options: Options, run: Run) -> str:
+    given = options.hosts or [(socket.gethostname(), [])]
+    say(f"Step: connect to {', '.join(name for name, _ in given)}.")
+    hosts = [options.connect(name) for name, _ in given]
+    try:
+        file = _first_file(options, hosts, [words for _, words in given])
+    except Failure as error:
+        for host in hosts:
+            if host.text is not None and not Settings(host, host.text).is_example:
+                raise Failure(f"{error}\n{host.name} is in a cluster already. {GROW}") from None
+        raise
+    _two_nodes_check(file, options)
+    fresh = [host for host in hosts if _is_fresh(host, file, GROW)]
+    keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
+    if len(keys) > 1:
+        raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
+    if fresh:
+        past.check(file, fresh, [host for host in hosts if host not in fresh], options.force)
+    files = {number: Settings(host, file.text) for number, host in enumerate(hosts, 1)}
+    cluster = Cluster(options, file)
+    cluster.hosts = {number: each.host for number, each in files.items() if each.host not in fresh}
+    cluster.files = {host: files[number] for number, host in cluster.hosts.items()}
+    plan, join = Plan(cluster, run, dict(enumerate(hosts, 1))), FirstJoin(files, files, fresh)
+    plan.check(join)
+    changes_show(run, None, file.text)
+    # In this order, a host that has the file also has the key, and no daemon with an older file.
+    join.prepare(plan)
+    past.set_aside(run, file, fresh)
+    run.key_write(dict.fromkeys(hosts, file), keys.pop() if keys else secrets.token_hex(KEY_BYTES))
+    run.texts_write({host: file.text for host in fresh})
+    ids.store(run, hosts, file.nodes)
+    plan.confirm(join)
+    join.act(plan)
+    if not fresh:
+        run.advice.append(f"It was set up already. {GROW}")
+    join.verify(plan)
+    return f"The cluster runs with quorum on {names(hosts)}."
+
+
+def _newcomer(cluster: Cluster, host: Host, running: dict[int, Host]) -> Node:
+    model = next(node for node in cluster.own.nodes if node.id in running)
+    options, used = cluster.options, running[model.id].call("addresses")
+    addresses = network.addresses_given(host, options.hosts[0][1], options.links) or [
+        network.address_towards(host, link, used.get(str(link))) for link in model.addresses]
+    if len(addresses) != len(model.addresses):
+        raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
+    number = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before()) + 1
+    return _node_make(host, number, dict(zip(model.addresses, addresses)))
+
+
+def _listed(file: Settings, host: Host) -> Node | None:
+    """Returns the node that the host is, whatever it is called."""
+    return next((node for node in file.nodes for name in node.addresses.values()
+                 for address in probe.resolve(name)
+                 if network.is_usable(address) and host.call("is_own", address)), None)
+
+
+def _waits_for_vote(plan: Plan, node: Node) -> bool:
+    """Whether the members would lose quorum if they expected the vote before the node joins."""
+    cluster, own = plan.cluster, plan.cluster.own
+    if any(file.has(node) for file in cluster.files.values()):
+        # An interrupted run has just added it.
+        before = cluster.nodes_before() if own.has(node) else own.nodes
+        return (node.keys.get("quorum_votes") == "0" and bool(before)
+                and all(node.id != old.id for old in before))
+    needs_vote = len(own.nodes) > 1 and (own.has_device or "quorum.last_man_standing" in own.keys)
+    return not (needs_vote or plan.present.loaded(rules_of(own.changed(node, True, False))
+                                                  ).has_quorum)
+
+
+def _voted(file: Settings, node: Node, two_node: bool) -> Settings:
+    changes: dict[str, str | None] = {f"nodelist.node.{file.nodes.index(node)}.quorum_votes": None}
+    if expected := int(file.keys.get("quorum.expected_votes", 0)):
+        changes["quorum.expected_votes"] = str(expected + 1)
+    if two_node:
+        changes["quorum.two_node"] = "1"
+    return file.assigned(changes)
+
+
+def promises_s(file: Settings, times: str) -> float:
+    """Returns for how long a daemon that starts for the first time may be bound to absent nodes.
+
+    It cannot know what an earlier one has promised, so it assumes the leases of patience.
+    """
+    keys = {name: int(value) for name, value in failover.KEY.findall(times)}
+    usual_ms = file.remarks.excluded_ms
+    if keys.get("long_silence", 0) <= keys.get("usual_silence", 0):
+        return usual_ms / 1000
+    long_ms = max(keys["long_silence"], keys.get("token", 0) + 1000)
+    return (long_ms * 1.01 + 2000) / 1000
+
+
+def _vote_give(plan: Plan, files: dict[int, Settings], vote: Load) -> None:
+    """While a node is absent, the vote of a new one counts only after its promises."""
+    plan.run.keep()
+    new = [*files.values()][-1]
+    if len(new.nodes) > 2 and plan.run.step("wait until the new vote can count", [new.host]):
+        time.sleep(promises_s(new, new.host.call("survey_times")))
+    for file in files.values():
+        if file.host.text != file.text:
+            file.host.text_before, file.host.text = file.host.text, file.text
+    plan.do(vote)
+
+
+def _candidate(cluster: Cluster, host: Host) -> tuple[Node, bool]:
+    """Connects to the other nodes.  Returns the node of the host, and whether a file lists it."""
+    cluster.connect(but=_listed(cluster.own, host))
+    listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
+    running = cluster.running(needs_quorum=listed is None)
+    node = listed or _newcomer(cluster, host, running)
+    if not listed and cluster.own.node(node.names[0]):
+        raise Failure(f"Another node has the name {node.names[0]} already.")
+    return node, listed is not None
+
+
+def add(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    cluster.own.list_check()
+    host = options.connect(options.hosts[0][0])
+    node, is_listed = _candidate(cluster, host)
+    plan, others = Plan(cluster, run, {node.id: host}), list(cluster.files)
+    if votes_later := _waits_for_vote(plan, node):
+        node.keys["quorum_votes"] = "0"
+    load = Load(_changed(cluster, node, True, options.two_node and not votes_later, run),
+                allows_minority=is_listed, newcomers=[node.id],
+                loss=qdevice.loss_text(plan.present))
+    file = load.file
+    fresh = [host] * _is_fresh(host, file, CATCH_UP)
+    past.check(file, [host] * (not host.pacemaker), others, options.force)
+    keys = set(keys_read(load.files.values())) if file.has_key_file else set()
+    if len(keys) > 1 or None in keys:
+        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
+    qdevice.newcomer_check(file, host, plan.present)
+    if load.loss and load.costs_quorum(plan.present):
+        raise Failure(load.loss)
+    own = Settings(host, network.text_for(file, host, node))
+    files = {**load.files, node.id: own}
+    join = FirstJoin(files, [node.id], fresh)
+    votes = [Load({n: _voted(each, node, options.two_node) for n, each in files.items()},
+                  mode=file.host.mode)] if votes_later else []
+    _two_nodes_check([load, *votes][-1].file, options)
+    plan.check(load, join, *votes)
+    if votes_later:
+        say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
+    join.prepare(plan)
+    past.set_aside(run, file, fresh)
+    for secret in keys:
+        run.key_write({host: own}, secret)
+    uidgid.copy(run, file.host, [host])
+    witness.prepare(cluster, file, run)
+    members = dict(sorted(plan.members(plan.present).items(),
+                          key=lambda item: item[1] is not cluster.local))
+    is_unused = not is_listed and not host.pacemaker
+    with node_state.recorded_down(run, node, members, others) if is_unused else nullcontext():
+        load.prepare(plan)
+        run.texts_write({new: own.text for new in fresh}, file.host.mode)
+        ids.store(run, [*others, host], file.nodes)
+        plan.confirm(load, join)
+        # The new vote is expected from the reload on, so the start comes first.
+        join.act(plan)
+        load.act(plan)
+    managers = pacemaker.running(others)
+    if managers:
+        # Pacemaker may know the node by now, and would fence it if it were taken away again.
+        run.keep()
+    try:
+        load.verify(plan)
+        qdevice.follow(run, file, [*others, host], plan.members(plan.state).values(), plan.launched)
+        for vote in votes:
+            _vote_give(plan, files, vote)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
+                      ) from None
+    witness.follow(plan, file, plan.hosts)
+    if managers and not host.pacemaker:
+        guarded = [number for number, each in plan.present.machines.items() if each.starts_sbd]
+        if guarded and node.id not in guarded:
+            run.advice.append(f"The other nodes use sbd. Before Pacemaker starts on {host.name}, "
+                              "configure sbd there in the same way, and run there: systemctl "
+                              "enable sbd && systemctl stop corosync")
+        run.advice.append(f"Pacemaker now expects {host.name}, and until then cannot start a "
+                          "stopped resource on any node. Install it there, add the machine to the "
+                          "fencing devices, and run there: systemctl enable --now pacemaker")
+    return f"{host.name} is node {node.id} of the cluster."
+
+
+def _leaver(cluster: Cluster, name: str) -> Node:
+    """After an interrupted run, only the file from before may still have the node."""
+    listed = [node.id for node in cluster.own.nodes]
+    node = cluster.own.node(name) or next(
+        (old for old in cluster.nodes_before() if name in old.names and old.id not in listed), None)
+    if not node:
+        raise Failure(f"The node list has no node {name!r}.")
+    if cluster.own.nodes == [node]:
+        raise Failure("The last node cannot be removed. To end the cluster, run: "
+                      + cluster.options.line("remove", "--dissolve"))
+    return node
+
+
+def _leaver_reach(cluster: Cluster, node: Node, run: Run) -> list[Settings]:
+    """Returns its file, unless the host cannot be reached or has joined another cluster since."""
+    def is_member() -> bool:
+        return any(node.id in members for members, _ in call_all([*cluster.files], "status"))
+
+    try:
+        host = cluster.reach(node)
+    except Unreachable as error:
+        if is_member() and not cluster.options.force:
+            raise Failure(f"{error}\n{node.names[0]} is still a member. --force removes it without "
+                          "a look at what runs there.") from None
+        say(f"Note: {error}")
+        run.advice.append(f"{node.names[0]} keeps the cluster's configuration, with any fence "
+                          f"devices. If it returns, run there: {past.BY_HAND}")
+        return []
+    file = dissolve.last_file(cluster, host)
+    if file and any(other.addresses == ours.addresses for ours in cluster.own.nodes
+                    for other in file.nodes if ours != node):
+        return [file]
+    if is_member():
+        return [file or cluster.read(host, cluster.own.text)]
+    say(f"Note: {host.name} has no corosync.conf of this cluster, so nothing is changed there.")
+    return []
+
+
+def remove(options: Options, run: Run) -> str:
+    if options.dissolve:
+        return dissolve.dissolve(options, run)
+    if not options.host:
+        raise Failure("Name the node that shall be removed.")
+    cluster = Cluster(options)
+    cluster.own.list_check()
+    node = _leaver(cluster, options.host[0].rpartition("@")[2])
+    cluster.connect(but=node)
+    last_files = _leaver_reach(cluster, node, run)
+    leavers = [file.host for file in last_files]
+    running, hosts = cluster.running(needs_quorum=not options.force), list(cluster.files)
+    files = _changed(cluster, node, False, options.two_node, run)
+    file = next(iter(files.values()))
+    _two_nodes_check(file, options)
+    keeps_device = cluster.own.has_device and not file.has_device and not leavers
+    if keeps_device and not options.force:
+        raise Failure(f"The last node does without the device, so {node.names[0]} would get its "
+                      "vote and a second quorum if it returned with its old file. Use --force if "
+                      "that cannot happen.")
+    stopped = node_names([other for other in file.nodes if other.id not in running])
+    leave = FinalLeave({node.id: host for host in leavers}, unreached=[node.id] * (not leavers))
+    plan = Plan(cluster, run, leave.hosts)
+    load = Load(files, allows_minority=options.force, leavers=[node.id],
+                loss=qdevice.loss_text(plan.present) or stopped and f"Without {node.names[0]}, the "
+                f"running nodes would be no majority. Start {stopped} first.")
+    rotation = Load(files, NEW_KEY)
+    plan.check(leave, load, *[rotation] * file.has_key_file)
+    leave.prepare(plan)
+    ids.store(run, hosts, [node, *file.nodes])
+    witness.prepare(cluster, file, run)
+    load.prepare(plan)
+    plan.confirm(leave, load)
+    load.act(plan)
+    run.keep()
+    try:
+        leave.act(plan)
+        if cluster.own.has_device:
+            qdevice.retire(run, leavers if file.has_device else [*leavers, *hosts])
+        load.verify(plan)
+        if file.has_key_file:
+            _key_change(plan, rotation)
+            run.keep()
+        elif file.is_encrypted:
+            say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
+        past.leave(run, last_files)
+        # A busy controller can miss each request, which must not leave the machine its key and CIB.
+        pacemaker.forget(run, hosts, node)
+        plan.workload.recovery_await(run, plan.members(plan.state), is_whole=False)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
+                      "command again to complete the removal.") from None
+    witness.follow(plan, file, cluster.hosts)
+    return f"{node.names[0]} is no longer a node of the cluster."
+
+
+def _key_change(plan: Plan, load: Load) -> None:
+    plan.run.key_write(plan.cluster.files, secrets.token_hex(KEY_BYTES))
+    plan.confirm(load)
+    load.act(plan)
+    load.verify(plan)
+
+
+def key(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    if not cluster.own.has_key_file:
+        raise Failure("The cluster uses no key file. corosync.conf needs 'crypto_cipher: aes256', "
+                      "'crypto_hash: sha256' and no totem.key on all nodes; then this command "
+                      "makes the file.")
+    cluster.connect()
+    equal_check(list(cluster.files.values()))
+    cluster.running(needs_quorum=False)
+    plan, load = Plan(cluster, run), Load(cluster.numbered(), NEW_KEY)
+    plan.check(load)
+    _key_change(plan, load)
+    return "The cluster uses a new key."
+
+
+def commands_add(commands: Commands) -> None:
+    first = commands.add("init", init, "make an encrypted cluster, and start it")
+    more = commands.add("add", add, "add a machine to the cluster of this one")
+    less = commands.add("remove", remove, "remove a node, and change the key",
+                        "without quorum, or if ssh does not reach that member")
+    commands.add("key", key, "give all nodes a new key")
+    first.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST", help=HOST_HELP)
+    first.add_argument("--name", type=kinds.name, default="cluster", help="the name of the cluster")
+    more.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help=HOST_HELP)
+    less.add_argument("host", nargs="?", type=kinds.host, metavar="HOST",
+                      help="its name or address")
+    less.add_argument("--dissolve", action="store_true",
+                      help="remove all nodes, which stops the resources and ends the cluster")
+    for each in first, more:
+        each.add_argument("--link", type=kinds.network, action="append", default=[], dest="links",
+                          metavar="NETWORK",
+                          help="the network of the next link, such as 10.1.0.0/24")
+    for each in first, more, less:
+        each.add_argument("--two-node", action="store_true",
+                          help="one of two nodes keeps quorum alone; this needs fencing")

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The commands stop and start, for the maintenance of nodes."""
+from __future__ import annotations
+
+from .. import Failure
+from ..cluster import Cluster
+from ..options import Commands, Options
+from ..run import Run, names, say
+from ..steps.join import Join
+from ..steps.leave import Leave
+from ..steps.plan import Plan, forcible
+from ..steps.restart import Restart
+
+
+def stop(options: Options, run: Run) -> str:
+    cluster = Cluster(options).connect()
+    chosen, plan = cluster.named(), Plan(cluster, run)
+    say("Step: check that the others can go on.")
+    staying = {n: host for n, host in plan.members(plan.present).items() if n not in chosen}
+    ends_all = plan.present.has_quorum and not staying
+    steps = [Leave({number: host}, is_judged=not ends_all) for number, host in chosen.items()]
+    plan.check(*steps)
+    if ends_all and not options.force:
+        raise Failure("This would stop the whole cluster, with all its resources. Nothing was "
+                      "changed. --force does that.")
+    with forcible(True):
+        for number, host in chosen.items():
+            Restart(plan, number, host).names_check(plan)
+    cluster.members_note(run)
+    # All Pacemakers stop together, so that no resource moves twice.
+    Leave(chosen).prepare(plan)
+    if staying:
+        plan.workload.recovery_await(run, staying, is_whole=False)
+    for step in steps:
+        plan.confirm(step)
+        step.act(plan)
+        step.verify(plan)
+    run.advice.append(f"To start them, reboot or run: {options.line('start', *options.nodes)}")
+    return f"The cluster's services are stopped on {names(list(chosen.values()))}."
+
+
+def start(options: Options, run: Run) -> str:
+    cluster = Cluster(options).connect()
+    chosen, plan = cluster.named(), Plan(cluster, run)
+    say("Step: check that the nodes can join.")
+    plan.check(step := Join(plan, chosen))
+    plan.do(step)
+    return f"The cluster's services run on {names(list(chosen.values()))}." + (
+        " They wait for quorum." * (not plan.state.has_quorum))
+
+
+def commands_add(commands: Commands) -> None:
+    for word, command, text in (("stop", stop, "move the resources away, and stop the services"),
+                                ("start", start, "start the services of nodes")):
+        commands.add(word, command, text).add_argument("nodes", nargs="+", metavar="NODE")

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The command sync, which brings the file and the key to nodes that have missed a change."""
+from __future__ import annotations
+
+from .. import Failure, ids, network, uidgid
+from ..cluster import Cluster, changes_show, keys_read, node_names
+from ..host import Host, Unreachable
+from ..options import Commands, Options
+from ..run import Run, names, say
+from ..services import pacemaker, qdevice
+from ..settings import Node, Settings
+from ..steps.load import Load
+from ..steps.plan import Plan
+from .restart import pending
+
+
+def _collect(cluster: Cluster, known: Settings, nodes: list[Node]) -> None:
+    """A machine that has left for another cluster neither gives nor gets a file."""
+    for number, host in cluster.gather(nodes).items():
+        try:
+            file = None if host.text is None else cluster.read(host, host.text)
+        except Unreachable:
+            raise
+        except Failure as error:
+            say(f"Note: {error}")
+            cluster.hosts[number] = host
+            continue
+        if file and (host is cluster.local
+                     or any(known.has(node) for node in file.nodes if node.id != number)):
+            cluster.hosts[number], cluster.files[host] = host, file
+        else:
+            say(f"Note: {host.name} has no file of this cluster. If it shall be a node, run: "
+                + cluster.options.line("add", host.name))
+
+
+def _key(file: Settings) -> str | None:
+    return keys_read([file])[0]
+
+
+def _newer_keys(cluster: Cluster, source: Settings) -> list[Host]:
+    """Returns the hosts whose keys were written after that of the source."""
+    def written(file: Settings) -> float:
+        return float(file.host.call("key_time", file.key_path))
+
+    key = _key(source)
+    return [host for host, file in cluster.files.items()
+            if key and _key(file) not in (None, key) and written(file) > written(source)]
+
+
+def _source(cluster: Cluster) -> Settings:
+    """Returns the newest file.  Where that is in doubt, the administrator decides."""
+    if name := cluster.options.source:
+        node = cluster.own.node(name)
+        if not node or cluster.hosts.get(node.id) not in cluster.files:
+            raise Failure(f"No node {name!r} with a file of this cluster was reached.")
+        return cluster.files[cluster.hosts[node.id]]
+    version = max((file.version for file in cluster.files.values()), default=0)
+    newest = [file for file in cluster.files.values() if file.version == version]
+    members, quorate = cluster.partition()
+    trusted = [f for f in newest if not quorate or f.host in map(cluster.hosts.get, members)]
+    if not trusted:
+        doubt = "The newest file is on no member."
+    elif other := next((file for file in newest if file.difference(newest[0], True)), None):
+        doubt = (f"{newest[0].host.name} and {other.host.name} have the same config_version, but "
+                 f"differ in {other.difference(newest[0], True)}.")
+    elif len(set(map(_key, trusted)) - {None}) > 1:
+        doubt = f"The keys of {names([file.host for file in trusted])} are not all the same."
+    elif newer := _newer_keys(cluster, source := next(filter(_key, trusted), trusted[0])):
+        doubt = f"The key of {names(newer)} is newer than that of {source.host.name}."
+    else:
+        return source
+    raise Failure(f"{doubt} Name the node whose files are right: "
+                  + cluster.options.line("sync", "--from", "NODE"))
+
+
+def _survey(cluster: Cluster) -> Settings:
+    """This machine may be the outdated one, so the node list of the source decides."""
+    _collect(cluster, cluster.own, cluster.own.nodes)
+    source = _source(cluster)
+    if more := [node for node in source.nodes if not cluster.own.has(node)]:
+        _collect(cluster, source, more)
+        source = _source(cluster)
+    cluster.hosts = {n.id: cluster.hosts[n.id] for n in source.nodes if n.id in cluster.hosts}
+    cluster.absent = [node for node in cluster.absent if source.has(node)]
+    if cluster.local not in cluster.hosts.values():
+        raise Failure(f"The file of {source.host.name} does not list this machine. Stop corosync "
+                      "here, delete corosync.conf, and run 'corosync-setup add' on a member.")
+    return source
+
+
+def _advise(cluster: Cluster, files: dict[int, Settings], running: dict[int, Host], run: Run
+            ) -> None:
+    for number, host in cluster.hosts.items():
+        if number not in running:
+            run.advice.append(f"{host.name} has no daemon. Run: "
+                              + cluster.options.line("start", host.name))
+        elif needs := pending(files[number]):
+            run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
+                              + cluster.options.line("restart", host.name))
+
+
+def sync(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    source = _survey(cluster)
+    hosts = list(cluster.hosts.values())
+    behind = [host for host in hosts if options.source or host not in cluster.files
+              or source.difference(cluster.files[host], is_strict=True)]
+    gone = {node.id: node for file in cluster.files.values() for node in file.nodes
+            if all(node.id != listed.id for listed in source.nodes)}
+    files = {node.id: cluster.read(host, network.text_for(source, host, node)) if host in behind
+             else cluster.files[host]
+             for node in source.nodes if (host := cluster.hosts.get(node.id))}
+    for old, new in {(file.host.text, file.text) for file in files.values() if file.host in behind}:
+        changes_show(run, old, new)
+    plan = Plan(cluster, run)
+    first = next(number for number, host in cluster.hosts.items() if host is source.host)
+    load = Load({first: source, **files}, plan.present.machines[first].key,
+                allows_minority=options.force, merges=True, mode=source.host.mode)
+    plan.check(load)
+    inside = plan.members(plan.present).values()
+    # A Pacemaker that was outside would bring the removed nodes back, and have them fenced.
+    paused = [host for host in pacemaker.running(behind) if gone and host not in inside]
+    pacemaker.vacate(run, paused)
+    resumption = run.way_back[:]
+    if source.has_key_file:
+        if not (key := _key(source)):
+            raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
+        run.key_write({host: source if host in behind else cluster.files[host] for host in hosts},
+                      key)
+    uidgid.copy(run, source.host, hosts)
+    load.prepare(plan)
+    ids.store(run, hosts, [*source.nodes, *gone.values()])
+    plan.confirm(load)
+    if not any(host in inside for host in behind):
+        # A node may join at any moment now, and its old files would be of no use to it.
+        run.way_back = resumption[:]
+    load.act(plan)
+    run.way_back = resumption
+    running = plan.members(plan.state)
+    _advise(cluster, files, running, run)
+    load.verify(plan)
+    qdevice.follow(run, source, hosts, running.values(), plan.launched)
+    qdevice.retire(run, [host for host in hosts if host in cluster.files
+                         and cluster.files[host].has_device and not source.has_device])
+    for node in gone.values():
+        pacemaker.forget(run, hosts, node)
+    pacemaker.start(run, paused)
+    run.keep()
+    if missing := [node for node in source.nodes if node.id not in cluster.hosts]:
+        raise Failure("\n".join([f"{node_names(missing)} could not be brought up to date. Run the "
+                                 "command again later.", *run.advice]))
+    return f"All nodes have the files of {source.host.name}."
+
+
+def commands_add(commands: Commands) -> None:
+    commands.add("sync", sync, "bring the files to nodes that have missed a change").add_argument(
+        "--from", dest="source", metavar="NODE", help="copy the files of this node, not the newest")

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The code that both the agent and the command need.  It imports no other package.
+
+    protocol   the lines between the two
+    constants  names that both use, with sides for switch, and witness
+    programs   running a program
+    waiting    waiting for a condition
+    delays     warnings about timeouts while a command waits
+    probe      name lookups, and the addresses of this machine
+    edit       changes in the text of corosync.conf
+
+    cib, crm_mon, fence_delays, fencing, quorum, remarks: the formats of answers
+"""

@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Pacemaker's configuration (the CIB)."""
+from __future__ import annotations
+
+from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
+
+from .. import Failure
+
+CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
+MAINTENANCE = "configuration/crm_config//nvpair[@name='maintenance-mode']"
+CIB = Path(CIB_FILE).parent
+
+
+def xml_read(text: str) -> ElementTree.Element:
+    try:
+        return ElementTree.fromstring(text)
+    except (ElementTree.ParseError, UnicodeError) as error:
+        raise Failure(f"Pacemaker's answer cannot be read: {error}.") from None
+
+
+def forgetting(is_running: bool, number: int, name: str) -> list[str]:
+    if is_running:
+        return ["crm_node", "--force", f"--remove={name}"]
+    return ["env", f"CIB_file={CIB_FILE}", "cibadmin", "--delete", "--scope=nodes",
+            f'--xml-text=<node id="{number}"/>']
+
+
+class Cib(NamedTuple):
+    version: list[int]
+    cluster: str
+    nodes: dict[str, str]       # the names by the ids
+    resources: list[str]
+
+    def is_kin(self, other: Cib) -> bool:
+        """Whether both come from one cluster.  One that Pacemaker has never used has no nodes."""
+        if self.nodes and other.nodes:
+            return self.cluster == other.cluster and bool(self.nodes.items() & other.nodes.items())
+        return self.resources == other.resources

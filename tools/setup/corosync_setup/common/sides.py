@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The two sets of packages between which a cluster can switch."""
+from __future__ import annotations
+
+OURS, THEIRS = "executive", "distribution"
+OTHER = {OURS: THEIRS, THEIRS: OURS}
+TITLES = {OURS: "the cluster executive", THEIRS: "the distribution's corosync"}
+HOME = "var/lib/corosync-switch"
+PACEMAKER = "pacemaker.service"
+
+
+def side_of(version: str) -> str:
+    return OURS if version.startswith("3.99+") else THEIRS

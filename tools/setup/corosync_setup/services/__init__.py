@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The services on top of the daemon, as the command sees them.
+
+    workload    checks them before a node leaves, and after it returns
+    pacemaker   queries and controls Pacemaker
+    resources   judges the status of its resources
+    node_state  records a new node as down in the CIB
+    replicas    judges replica groups
+    qdevice     corosync-qdevice and its certificates
+    qnetd       the host of corosync-qnetd
+    units       the state of the services in systemd
+"""

@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Protects what runs on top of the cluster: Pacemaker's resources and replica groups."""
+from __future__ import annotations
+
+import functools
+import time
+from typing import Any, Callable, Collection, Mapping, NamedTuple
+
+from .. import Failure
+from ..host import Host, call_all
+from ..judge import Danger
+from ..run import Run, say
+from . import pacemaker
+from .replicas import Group
+from .resources import Resources
+
+WORK_S = pacemaker.STOP_PATIENCE_S      # a resource is starting, or a replica fetches the state
+PROGRAM_S = 60      # a replica reconnects, or its program starts again
+GIVEN_UP_S = 2      # Pacemaker can be idle for a moment before it reacts to a failure
+CURRENT_S = 2       # an older observation is repeated before a node leaves
+QUIET_S = 10        # a longer wait is explained
+
+
+class ForecastError(Exception):
+    """crm_simulate has failed."""
+
+
+class Delay(NamedTuple):
+    """What is still missing, and for how long that is acceptable."""
+
+    patience_s: int
+    faults: list[str]
+
+
+def _names(members: Mapping[int, Host]) -> dict[int, str]:
+    return {number: host.name for number, host in members.items()}
+
+
+def _groups(members: Mapping[int, Host], answers: list[Any]) -> dict[str, Group]:
+    """If the cluster is partitioned, the side with the most ready replicas counts."""
+    groups = [Group(report, _names(members)) for answer in answers
+              for report in answer.get("groups", [])]
+    return {group.name: group for group in sorted(groups, key=lambda group: len(group.ready))}
+
+
+def _await(what: str, look: Callable[[], Delay]) -> None:
+    """Each kind of delay has its own time budget, so a restart loop also ends the wait."""
+    spent: dict[int, float] = {}
+    told: list[str] = []
+    began = last = told_at = time.monotonic()
+    while (delay := look()).faults:
+        now = time.monotonic()
+        if spent.setdefault(delay.patience_s, 0) > delay.patience_s:
+            raise Failure("\n".join([f"{what} in {now - began:.0f} s.", *delay.faults]))
+        if now - told_at > QUIET_S and delay.faults != told:
+            told, told_at = delay.faults, now
+            say(f"Note: Still waiting. {' '.join(delay.faults)}")
+        spent[delay.patience_s] += now - last
+        last = now
+        time.sleep(min(1, 0.1 + (now - began) / 10))
+
+
+class Workload:
+    """What runs now, and what is expected to run again when all nodes are back."""
+
+    def __init__(self, members: Mapping[int, Host]) -> None:
+        self.members = dict(members)
+        self._observe()
+        self.expected_resources, self.expected_groups = self.resources, self.groups
+
+    def _observe(self) -> None:
+        for host in self.members.values():
+            host.send("workload", host.pacemaker)
+        answers = [host.answer() for host in self.members.values()]
+        self.observed_at = time.monotonic()
+        self.groups: dict[str, Group] = _groups(self.members, answers)
+        # A Pacemaker that has not joined yet knows of no running resource.
+        views = {host: pacemaker.status_parse(each["resources"])
+                 for host, each in zip(self.members.values(), answers) if "resources" in each}
+        self.observer = max(reversed(views), key=lambda host: len(views[host].online), default=None)
+        self.resources: Resources | None = views[self.observer] if self.observer else None
+        self.unchecked: list[Danger] = []
+        for key, what, is_known in (
+                ("resources", "Pacemaker's resources", self.resources is not None),
+                ("groups", "The replica groups", any("groups" in each for each in answers))):
+            errors = [each[f"{key} error"] for each in answers if f"{key} error" in each]
+            if errors and not is_known:
+                self.unchecked.append(Danger(
+                    f"unchecked {key}", f"{what} were not checked: {errors[0]}", is_mild=True))
+
+    def _scheduler_dangers(self, now: Resources, leaving: Collection[int]) -> list[Danger]:
+        names = now.online & now.names_of(leaving)
+        is_in_use = any(each.running for each in now.all.values())
+        if not (names and is_in_use and self.observer):
+            return []
+        observer = self.observer
+
+        @functools.cache
+        def forecast(is_ideal: bool) -> Resources:
+            answer = observer.call("workload_forecast", sorted(names), is_ideal)
+            if "error" in answer:
+                raise ForecastError(answer["error"])
+            return pacemaker.status_parse(answer["status"])
+
+        try:
+            return list(now.forecast_dangers(forecast(False), lambda: forecast(True), names))
+        except ForecastError as error:
+            has_services = any(names.intersection(each.running) for each in now.all.values()
+                               if not each.is_fence_device)
+            return [Danger("unchecked placement", "It was not checked where the resources would "
+                           f"run: {error}", is_mild=not has_services)]
+
+    def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
+        """Returns the new dangers if these nodes are away at the same time."""
+        assert kind in ("restart", "stop", "remove")
+        is_in_use = self.expected_resources or self.expected_groups or self.unchecked
+        if is_in_use and time.monotonic() - self.observed_at > CURRENT_S:
+            self._observe()
+        found = list(self.unchecked)
+        if self.resources:
+            found += self.resources.leave_dangers(leaving)
+            found += self._scheduler_dangers(self.resources, leaving)
+            found += self.resources.start_dangers(leaving, kind)
+        for group in self.groups.values():
+            copies = group.last_copies(leaving)
+            if copies and all(self.members[node].call("workload_ends_with_daemon", pid)
+                              for node, pid in copies):
+                found.append(group.state_loss())
+            elif danger := group.leave_danger(leaving, kind == "remove"):
+                found.append(danger)
+        return found
+
+    def settle(self, run: Run) -> None:
+        """Lets Pacemaker finish what it began before the command, and expects the result."""
+        self.expected_resources = None
+        self.recovery_await(run, self.members, is_whole=False)
+        self.expected_resources = self.resources
+
+    def recovery_await(self, run: Run, members: Mapping[int, Host], is_whole: bool) -> None:
+        """Waits for Pacemaker on the members where it ran, or where pacemaker.start() started it.
+
+        With `is_whole`, all nodes are back, and everything that ran before must run again.
+        """
+        managers = {number: host for number, host in members.items() if host.pacemaker}
+        if run.step("wait until Pacemaker is idle", list(managers.values())):
+            _await("Pacemaker's resources have not recovered",
+                   lambda: self._resources_look(managers, is_whole))
+        self.members.update(members)
+        if is_whole and any(group.ready for group in self.expected_groups.values()):
+            if run.step("wait until the replicas are ready", list(members.values())):
+                _await("The replicas have not recovered", lambda: self._groups_look(members))
+
+    def _resources_look(self, managers: Mapping[int, Host], is_whole: bool) -> Delay:
+        hosts = list(managers.values())
+        states = pacemaker.controllers(hosts)
+        if unrest := pacemaker.unrest(states):
+            is_working = "S_TRANSITION_ENGINE" in states.values()
+            return Delay(WORK_S if is_working else pacemaker.PATIENCE_S, unrest)
+        coordinator = next(host for host in hosts if states[host] == "S_IDLE")
+        now = pacemaker.status(coordinator)
+        unseen = [f"Pacemaker does not list {host.name} as online."
+                  for number, host in managers.items() if not now.is_online(number)]
+        # A node may have joined between the two questions.
+        if faults := unseen or pacemaker.unrest(pacemaker.controllers([coordinator])):
+            return Delay(pacemaker.PATIENCE_S, faults)
+        before = self.expected_resources or now
+        missing = now.unrecovered(before)
+        if missing and is_whole:
+            return Delay(GIVEN_UP_S if now.has_given_up(before) else pacemaker.PATIENCE_S,
+                         list(missing.values()))
+        for name, text in missing.items():
+            if not now.all[name].running:
+                say(f"Warning: {text}")
+        self.resources, self.observer = now, coordinator
+        if is_whole:
+            self.expected_resources = now
+        return Delay(0, [])
+
+    def _groups_look(self, members: Mapping[int, Host]) -> Delay:
+        groups = _groups(members, call_all(list(members.values()), "workload", False))
+        faults, patience_s = [], WORK_S
+        for name, before in self.expected_groups.items():
+            now = groups.get(name) or Group({**before.report, "replicas": []}, _names(members))
+            if before.ready and (fault := now.unrecovered(before)):
+                faults.append(fault)
+                if now.has_given_up(before):
+                    patience_s = GIVEN_UP_S
+                elif not now.nodes_in("CATCHING_UP"):
+                    patience_s = min(patience_s, PROGRAM_S)
+        if not faults:
+            self.groups = self.expected_groups = groups
+        return Delay(patience_s, faults)

@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The command status.
+
+    command          its options and its screen
+    census           the visits of all nodes, within a fixed time
+    verdict          the conclusions
+    unchecked        the answers that are missing, and why
+    failover         the conclusions of --failover
+    failover_screen  their screen
+    silences         the longest silences of all nodes
+"""

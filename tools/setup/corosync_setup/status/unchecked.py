@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""What status could not check on one host, and why.
+
+An answer that is late or unreadable is a problem, and nothing is concluded from it.  What the host
+can never answer is only a remark.
+"""
+from __future__ import annotations
+
+import json
+import re
+from contextlib import suppress
+from typing import Any, Callable
+
+from ..common import delays, probe
+from ..common.fence_delays import Delays
+from ..common.fencing import Fencing
+from ..common.protocol import NOT_INSTALLED, UNREADABLE
+from ..findings import TOO_SLOW, Findings
+
+MORE_TIME = "--wait allows more."
+SUBJECTS = {"asked": "the list of checks", "file": "the settings", "keys": "the settings",
+            "loaded": "the loaded settings", "forecast": "quorum",
+            "test": "the loaded settings", "votes": "quorum", "device": "the quorum device",
+            "installed": "the version", "pid": "the version", "running": "the version",
+            "times": "the daemon's timeouts", "names": "the host names",
+            "fencing": "Pacemaker and sbd", "delays": "the fence delays"}
+FROM_DAEMON = {"votes", "links", "witness", "times", "silences", "running", "device"}
+
+
+def json_read(text: str, kind: type) -> Any:
+    """Returns None unless the text is JSON of this type."""
+    with suppress(ValueError, RecursionError):
+        if isinstance(value := json.loads(text), kind):
+            return value
+    return None
+
+
+def name_problems(found: Findings) -> list[str]:
+    """Returns sentences with {} in place of the node."""
+    names = json_read(found.text("names"), dict) or {}
+    unknown = ", ".join(name for name, is_answered in names.items() if is_answered)
+    problems = [f"On {{}}, a name does not resolve: {unknown}."] * bool(unknown)
+    if not all(names.values()):
+        problems.append("The name server does not respond on {}. Repair it, or put the names of "
+                        "the nodes into /etc/hosts.")
+    return problems
+
+
+def _subjects(names: list[str]) -> str:
+    return ", ".join(dict.fromkeys(SUBJECTS.get(name, f"the {name}") for name in names))
+
+
+class Unchecked:
+    """Deletes the useless answers from the findings.  Sentences have {} in place of the node."""
+
+    def __init__(self, found: Findings, is_member: bool) -> None:
+        self.found, self.fencing = found, found.fencing() or Fencing()
+        self.is_foreign = bool(re.match(r"[23]\.(?!99)", found.version("installed") or ""))
+        asked = ["asked", *map(str, json_read(found.text("asked"), list) or [])]
+        self.late = [name for name in asked if self._is_late(name)]
+        refused = {name for name in FROM_DAEMON if found.answers.get(name, (0, ""))[0] > 0}
+        needless = self._impossible() | (set() if is_member else refused)
+        self.unreadable = [name for name in asked if name in found.answers
+                           and name not in {*self.late, *needless} and not self._is_readable(name)]
+        for name in self.late + self.unreadable:
+            found.answers.pop(name, None)
+
+    def _is_late(self, name: str) -> bool:
+        found = self.found
+        if name in found.answers:
+            return found.failed(name) and delays.TOOL_TIMEOUT in found.output(name)
+        has_unknown_path = name == "key" and found.failed("keys")
+        return not has_unknown_path
+
+    def _impossible(self) -> set[str]:
+        return {*["links", "keys"] * self.is_foreign,
+                *["keys"] * (self.found.version("installed") == "0.1.0"),
+                *["pid"] * ("systemctl" in self.fencing.missing),
+                *["running"] * self._hides_program(),
+                *["delays"] * (not self.fencing.runs or "cibadmin" in self.fencing.missing)}
+
+    def _hides_program(self) -> bool:
+        """The daemon runs outside systemd, or a container forbids access to its program."""
+        return self.found.answers.get("running", (0, ""))[0] > 0
+
+    def _is_readable(self, name: str) -> bool:
+        found = self.found
+        status, output = found.answers[name]
+        if status < 0 or status == UNREADABLE:
+            return False
+        text = found.text(name)
+        if name in ("witness", "times", "silences"):
+            # corosync-cmapctl prints nothing if the daemon has no such keys.
+            return ") = " in text or (not output and status != NOT_INSTALLED)
+        readers: dict[str, Callable[[], object]] = {
+            "asked": lambda: json_read(text, list),
+            "names": lambda: json_read(text, dict) is not None,
+            "loaded": lambda: text == "null" or json_read(text, list),
+            "forecast": lambda: json_read(text, dict),
+            "votes": lambda: found.view().members,
+            "links": lambda: isinstance((json_read(text, dict) or {}).get("nodes"), list),
+            "device": lambda: status != 0 or "State:" in text,
+            "installed": lambda: found.version(name), "running": lambda: found.version(name),
+            "pid": text.strip().isdecimal, "test": found.remarks, "fencing": found.fencing,
+            "keys": lambda: ") = " in text or found.is_invalid(),
+            "delays": lambda: Delays.read(text)}
+        return name not in readers or bool(readers[name]())
+
+    def problems(self) -> list[str]:
+        found, late = self.found, self.late[:]
+        problems = name_problems(found)
+        is_uncompared = found.text("file") and not found.file and not found.is_invalid()
+        if is_uncompared and found.failed("parsed"):
+            problems.append("This machine cannot read the settings of {}, so they were not "
+                            "compared.")
+        elif is_uncompared:
+            late.append("file")
+        if late and found.error == TOO_SLOW:
+            problems.append("{} has not given all answers in time. The timeout left unchecked: "
+                            f"{_subjects(late)}. {MORE_TIME}")
+        elif late:
+            problems.append(f"{{}} has not answered about {_subjects(late)}: {found.error}")
+        if unreadable := self.unreadable + ["fencing"] * bool(self.fencing.failed):
+            problems.append(f"{{}} has given no readable answer about {_subjects(unreadable)}.")
+        return problems
+
+    def remarks(self) -> list[str]:
+        found = self.found
+        remarks = [f"Pacemaker and sbd on {{}}, because {program} is not available."
+                   for program in self.fencing.missing[:1]]
+        if self.is_foreign:
+            remarks.append("The links and the loaded settings of {}, because that version does not "
+                           "report them.")
+        if found.failed("keys") and "key" not in found.answers:
+            remarks.append("The key of {}, because its path is not known.")
+        if found.view().members and self._hides_program():
+            remarks.append("The running version on {}, because its program is not accessible.")
+        tested = json_read(found.text("test"), dict)
+        if tested and "addresses" not in tested and probe.host_names(found.text("file")):
+            remarks.append("The addresses after a restart of {}, because that version does not "
+                           "report them.")
+        return remarks

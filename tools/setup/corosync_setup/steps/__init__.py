@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The steps of which the commands consist.
+
+    plan      the list of a command's steps, which judges them
+    leave     a daemon stops
+    join      a daemon starts
+    restart   both in one job
+    load      the daemons reload
+    rollback  whether a change of the voters may be rolled back
+"""

@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The step Leave: a daemon stops."""
+from __future__ import annotations
+
+from typing import Collection, Mapping
+
+from .. import Failure, fallback, witness_state
+from ..common.quorum import DEVICE, WITNESS
+from ..host import Host, Unreachable
+from ..judge import Danger, Picture, triggered_by_leave
+from ..run import names
+from ..services import pacemaker, units
+from ..settings import Settings
+from .plan import Plan, Step
+
+MAYBE_FENCED = ("Pacemaker fences a node on which a resource fails to stop. Check that with "
+                "'stonith_admin --history \"*\"' before you repeat the command.")
+OPEN_VOTES = ("The members have not all loaded the same votes from their files, so this could cost "
+              "quorum. Run 'corosync-setup sync' first.")
+
+
+def _harm_check(host: Host) -> None:
+    """Refuses if the node would be fenced or would reset itself when its daemon stops."""
+    active = units.active(host)
+    unmanaged = host.pacemaker and host.call("pacemaker_unmanaged")
+    if unmanaged and "sbd" in active:
+        raise Failure(host.call("pacemaker_blocked")
+                      or f"sbd would reset {host.name}, because Pacemaker does not manage "
+                      f"{', '.join(unmanaged)} now. End the maintenance first.")
+    lockspaces = host.call("restart_lockspaces")
+    if lockspaces and (unmanaged or not host.pacemaker
+                       or pacemaker.cib(host).find(".//primitive[@type='controld']") is None):
+        raise Failure(f"dlm would have {host.name} fenced, because Pacemaker does not release its "
+                      f"lockspaces {', '.join(lockspaces)}. Unmount GFS2 and stop lvmlockd there.")
+
+
+def quorum_faults(file: Settings, after: Picture, staying: dict[int, Host]) -> list[str]:
+    """Says why these members would lose quorum."""
+    answer = after.answer
+    if not staying:
+        return ["It is the only member."]
+    if answer.quorum == WITNESS:
+        return witness_state.trial(file, staying)
+    if answer.quorum == DEVICE and not (after.told and after.has_quorum):
+        # With Corosync 3, a node can rely only on its own device.
+        return [f"The quorum device does not vote on {host.name}."
+                for number, host in staying.items() if not after.machines[number].device_votes]
+    is_short = answer.votes < answer.needed
+    return [f"The others would have {answer.votes} of the {answer.needed} votes needed."
+            if is_short else "The others would have to wait for it."] * (not after.has_quorum)
+
+
+class Leave(Step):
+    """A node stops for some time.  Unless it is judged, the whole cluster stops."""
+
+    kind = "stop"
+
+    def __init__(self, hosts: Mapping[int, Host], is_judged: bool = True) -> None:
+        self.hosts, self.is_judged = dict(hosts), is_judged
+        self.numbers = set(hosts)
+
+    def pictures(self, before: Picture) -> list[Picture]:
+        known = self.hosts.keys() & before.machines.keys()
+        vacated = before.changed(known, manages=False)
+        return [vacated, vacated.changed(known, is_member=False)]
+
+    def check(self, plan: Plan, before: Picture) -> None:
+        for host in self.hosts.values():
+            _harm_check(host)
+
+    def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
+        if after.members == before.members or not before.has_quorum:
+            return []
+        staying = plan.members(after)
+        file = plan.in_use.get(min(staying, default=0), plan.cluster.own)
+        leaving = ", ".join(host.name for host in self.hosts.values())
+        missing = ", ".join(each.name for each in plan.state.machines.values()
+                            if not each.is_member)
+        dangers = [Danger("quorum", f"The {self.kind} of {leaving} would cost quorum: {fault}"
+                          + f" Bring back {missing} first." * bool(missing))
+                   for fault in quorum_faults(file, after, staying)[:1]]
+        is_in_doubt = dangers or not after.told
+        found = [plan.cluster.found[number] for number in plan.members(before)]
+        return dangers + [Danger("open votes", OPEN_VOTES)] * bool(
+            is_in_doubt and fallback.has_open_votes(found))
+
+    def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
+        after = before.changed(self.hosts.keys() & before.machines.keys(), is_member=False)
+        away = set(plan.present.members) - set(after.members)
+        found = [*self._quorum_dangers(plan, before, after),
+                 *triggered_by_leave(before, self.hosts),
+                 *plan.workload.leave_dangers(away, self.kind)]
+        if resources := plan.workload.resources:
+            found.extend(resources.second_copies(self.numbers, self.kind))
+        return found
+
+    def prepare(self, plan: Plan) -> None:
+        try:
+            pacemaker.vacate(plan.run, list(self.hosts.values()))
+        except Unreachable as error:
+            raise Failure(f"{error}\n{MAYBE_FENCED}") from None
+
+    def act(self, plan: Plan) -> None:
+        assert self in plan.confirmed
+        plan.run.do("stop corosync", list(self.hosts.values()), ("service", "stop"),
+                    ("service", "start"))
+
+    def verify(self, plan: Plan) -> None:
+        if self.is_judged:
+            plan.run.members_await(plan.state.machines.keys() - self.hosts.keys(),
+                                   plan.members(plan.state), plan.state.has_quorum)
+
+
+class FinalLeave(Leave):
+    """Nodes leave for good.  The Load that deletes them decides about quorum, and verifies it."""
+
+    kind = "remove"
+
+    def __init__(self, hosts: Mapping[int, Host], is_judged: bool = True,
+                 unreached: Collection[int] = ()) -> None:
+        super().__init__(hosts, is_judged)
+        self.numbers.update(unreached)
+
+    def pictures(self, before: Picture) -> list[Picture]:
+        return super().pictures(before)[:1]
+
+    def _failures_check(self) -> None:
+        """The other nodes know of the outstanding fence only while their Pacemaker runs."""
+        for host in self.hosts.values():
+            if unit := host.call("pacemaker_failed_service"):
+                raise Failure(f"{unit} has failed on {host.name}, so resources may still run "
+                              "there. After the removal, Pacemaker could start a second copy. "
+                              "Reboot that machine first. If nothing runs there, stop Pacemaker "
+                              "there and use --force.")
+
+    def _others_check(self, plan: Plan) -> None:
+        """A Pacemaker that is stopping cannot be told of the removal, and may start again."""
+        others = [host for number, host in plan.hosts.items() if number not in self.hosts]
+        if stopping := pacemaker.stopping(others):
+            raise Failure(f"Pacemaker is still stopping on {names(stopping)}, and could fence the "
+                          "removed node at its next start. Repeat the command when it has stopped "
+                          "or restarted there.")
+
+    def check(self, plan: Plan, before: Picture) -> None:
+        if self.is_judged and not plan.force:
+            self._failures_check()
+            self._others_check(plan)
+        super().check(plan, before)
+
+    def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
+        return []
+
+    def prepare(self, plan: Plan) -> None:
+        pacemaker.stops_await(plan.run, list(self.hosts.values()))
+        super().prepare(plan)
+        # A reload that is interrupted may still end the daemon there.
+        plan.run.way_back += [(host, "service", ("start",)) for host in self.hosts.values()
+                              if host.active and self.is_judged and not plan.run.dry]
+
+    def act(self, plan: Plan) -> None:
+        """A node that has left must not start again, so nothing is undone.
+
+        The stop comes first, because sbd resets a machine on which it outlives the daemon.
+        """
+        assert self in plan.confirmed
+        hosts = list(self.hosts.values())
+        plan.run.do("stop corosync", hosts, ("service", "stop"))
+        plan.run.do("disable corosync", [host for host in hosts if host.enabled],
+                    ("service", "disable"))
+        pacemaker.disable(plan.run, hosts)

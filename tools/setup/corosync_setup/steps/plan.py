@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""A command is a list of the steps Leave, Join and Load, and the checks belong to the steps.
+
+The plan judges the whole list before anything changes.  It judges each step again just before it
+acts, and the step then verifies that the members and quorum are as predicted.
+"""
+from __future__ import annotations
+
+import functools
+import time
+from contextlib import contextmanager
+from dataclasses import replace
+from typing import Collection, Iterator, Mapping
+
+from .. import Failure
+from ..cluster import Cluster, dangers_check
+from ..common.waiting import until
+from ..host import Host
+from ..judge import Danger, Picture, weigh
+from ..run import Run, say
+from ..services.workload import Workload
+from ..settings import Settings
+
+RECOVERY_S = 60     # the device of a node that has just returned does not vote at once
+CURRENT_S = 1       # a survey of this age is not repeated
+
+
+@contextmanager
+def forcible(force: bool) -> Iterator[None]:
+    """With --force, a refusal becomes a warning."""
+    try:
+        yield
+    except Failure as error:
+        if not force:
+            raise Failure(f"{error}\nNothing was changed. --force accepts that.") from None
+        say(f"Warning: {error}")
+
+
+class Step:
+    is_judged = True
+
+    def pictures(self, before: Picture) -> list[Picture]:
+        """Returns the states through which the cluster passes.  The last one stays."""
+        raise NotImplementedError
+
+    def check(self, plan: Plan, before: Picture) -> None:
+        """Refuses for reasons that no picture shows, such as a closed port."""
+
+    def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
+        """Returns the dangers of the step itself, which can arise while the command runs."""
+        return []
+
+    def prepare(self, plan: Plan) -> None:
+        """Does the work that leaves the members' daemons alone."""
+
+    def act(self, plan: Plan) -> None:
+        raise NotImplementedError
+
+    def verify(self, plan: Plan) -> None:
+        raise NotImplementedError
+
+
+class Plan:
+    """The other hosts come or go.  `state` includes the steps that have been confirmed."""
+
+    def __init__(self, cluster: Cluster, run: Run, others: Mapping[int, Host] | None = None
+                 ) -> None:
+        self.cluster, self.run, self.force = cluster, run, cluster.options.force
+        self.hosts = {**cluster.hosts, **(others or {})}
+        self.present = self.before = self.state = cluster.picture(others)
+        self.current_until = time.monotonic() + CURRENT_S
+        self.checked: list[Step] = []
+        self.confirmed: tuple[Step, ...] = ()
+        self.launched: list[Host] = []      # a Load has started their quorum device
+        # What each running daemon uses, also one outside the cluster.
+        self.in_use: dict[int, Settings] = {
+            number: file for number in cluster.hosts
+            if cluster.states[number][0] and (file := cluster.found[number].loaded())}
+
+    def members(self, picture: Picture) -> dict[int, Host]:
+        return {number: self.hosts[number] for number in picture.members if number in self.hosts}
+
+    @functools.cached_property
+    def workload(self) -> Workload:
+        return Workload(self.members(self.present))
+
+    def _walk(self, state: Picture, steps: Collection[Step]) -> tuple[list[Picture], list[Danger]]:
+        pictures, dangers = [state], []
+        for step in steps:
+            dangers += step.dangers(self, pictures[-1])
+            pictures += step.pictures(pictures[-1])
+        return pictures, dangers
+
+    def check(self, *steps: Step) -> None:
+        state = self.state
+        for step in steps:
+            step.check(self, state)
+            self.checked.append(step)
+            state = step.pictures(state)[-1]
+        pictures, dangers = self._walk(self.state, [step for step in steps if step.is_judged])
+        if len(pictures) > 1:
+            dangers_check(self.state, pictures[1:], self.force, dangers)
+
+    def _observe(self) -> Picture:
+        """The files and the key are those that the command has left."""
+        seen, state = self.cluster.picture_again(self.hosts, self.state.machines), self.state
+        return replace(seen, rules=state.rules, key=state.key, machines={
+            number: replace(seen.machines[number], rules=each.rules, key=each.key)
+            for number, each in state.machines.items()})
+
+    def confirm(self, *steps: Step) -> None:
+        """Judges steps that act together, with the cluster as it is now."""
+        assert all(step in self.checked for step in steps)
+        needs_quorum = self.state.has_quorum
+
+        def faults() -> list[str]:
+            self.state = self._observe()
+            if self.force:
+                return []
+            if needs_quorum and not self.state.has_quorum:
+                return ["The cluster has lost quorum."]
+            pictures, dangers = self._walk(self.state, steps)
+            return [each.text for each in [*dangers, *weigh(self.state, pictures)[0]]
+                    if not each.is_mild]
+
+        is_current = self.run.dry or time.monotonic() < self.current_until
+        if not is_current and all(step.is_judged for step in steps):
+            until(RECOVERY_S, "The next step has not become safe", faults)
+        self.before, self.confirmed, self.current_until = self.state, steps, 0
+        for step in steps:
+            self.state = step.pictures(self.state)[-1]
+
+    def do(self, step: Step) -> None:
+        step.prepare(self)
+        self.confirm(step)
+        step.act(self)
+        step.verify(self)

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Takes Pacemaker through a restart on all nodes, while its resources keep running."""
+from __future__ import annotations
+
+import re
+from typing import Any
+from xml.etree import ElementTree
+
+from .. import Failure
+from ..common.cib import MAINTENANCE
+from ..common.waiting import until
+from ..host import Host, call_all
+from ..run import Run
+from ..services import pacemaker
+
+PATIENCE_S = 60
+END = "crm_attribute --name maintenance-mode --delete"
+
+
+def setting(cib: ElementTree.Element) -> str | None:
+    return next((pair.get("value") for pair in cib.iterfind(MAINTENANCE)), None)
+
+
+def attributes(cib: ElementTree.Element, node: int) -> dict[str, str]:
+    """Pacemaker forgets these at its end, though they decide where resources run."""
+    pairs = cib.iterfind(f"status/node_state[@id='{node}']/transient_attributes//nvpair")
+    return {name: pair.get("value", "") for pair in pairs if pair.get("value")
+            and not re.fullmatch("#.*|shutdown|terminate", name := pair.get("name", ""))}
+
+
+def begin(run: Run, hosts: list[Host]) -> None:
+    """After an interruption the hosts may be in several partitions, so each one is asked."""
+    hosts = run.step("begin Pacemaker's maintenance", hosts)
+
+    def busy() -> list[str]:
+        return [f"{host.name} is in {state or 'no state'}." for host, state in
+                zip(hosts, call_all(hosts, "pacemaker_controller"))
+                if state not in ("S_IDLE", "S_NOT_DC")]
+
+    until(pacemaker.PATIENCE_S, "Pacemaker has not come to rest", busy)
+    for host in hosts:
+        if not pacemaker.in_maintenance(pacemaker.cib(host)):
+            host.call("maintenance_set", "true")
+        if managed := host.call("maintenance_managed"):
+            raise Failure(f"Pacemaker manages {', '.join(managed)} in spite of the maintenance.")
+    until(pacemaker.PATIENCE_S, "Pacemaker has not come to rest", busy)
+
+
+def restore(run: Run, hosts: dict[int, Host], saved: dict[int, Any]) -> None:
+    def missing() -> list[str]:
+        faults = []
+        for node, values in saved.items():
+            for name in values.keys() - attributes(pacemaker.cib(hosts[node]), node).keys():
+                # A new value would begin the delay of a dampened attribute again.
+                if (node, name) not in sent:
+                    sent.add((node, name))
+                    hosts[node].call("maintenance_attribute", name, values[name])
+                faults.append(f"{hosts[node].name} lacks {name}.")
+        return faults
+
+    sent: set[tuple[int, str]] = set()
+    if run.step("restore Pacemaker's node attributes", [hosts[n] for n in saved if saved[n]]):
+        until(pacemaker.PATIENCE_S, "Pacemaker has not taken the attributes", missing)
+
+
+def harmless_await(host: Host, may_move: bool) -> None:
+    """Resources may move to a node that the switch has brought back."""
+    until(PATIENCE_S, "Pacemaker has not accepted the resources as they run",
+          lambda: [f"It plans: {action}" for action in host.call("maintenance_forecast")
+                   if not (may_move and action.startswith(("Move", "Migrate")))])

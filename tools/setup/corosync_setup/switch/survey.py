@@ -1,0 +1,266 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Checks the cluster before a switch, records its state, and checks the nodes afterwards."""
+from __future__ import annotations
+
+import json
+import os
+import re
+import sys
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from .. import Failure
+from ..cluster import dangers_check, keys_read, survey
+from ..common.fencing import Fencing
+from ..common.sides import HOME, OTHER, OURS, THEIRS, TITLES, side_of
+from ..findings import best, library_problems
+from ..host import Host, Unreachable, call_all
+from ..options import Options
+from ..paths import Network
+from ..picture import picture_make, rules_of
+from ..reach import reach_all
+from ..run import Run, names, say
+from ..services import pacemaker
+from ..settings import WITNESS, Settings
+from . import maintenance
+from .obstacles import of_pacemaker
+from .packages import directory_read
+
+CHUNK = 2 ** 17     # An agent ends if one request takes longer than host.SILENCE_S to arrive.
+
+
+@dataclass
+class Journal:
+    """The cluster before the switch.  Each node has a copy until the work is finished or undone."""
+
+    format: int
+    side: str
+    votes: int
+    groups: list[list[Any]]                 # pairs of a name and a node id
+    maintenance: str | None                 # the administrator's own setting
+    boots: dict[str, str]                   # this and the following by the node id
+    units: dict[str, list[str]]
+    attributes: dict[str, dict[str, str]]
+
+    @classmethod
+    def read(cls, host: Host, text: str) -> Journal:
+        try:
+            journal = cls(**json.loads(text))
+            words = [journal.maintenance or "", *journal.boots.values(),
+                     *(group for group, _ in journal.groups), *sum(journal.units.values(), []),
+                     *(value for node in journal.attributes.values() for value in node.values())]
+            numbers = [journal.votes, *(node for _, node in journal.groups)]
+            if (journal.format == 1 and journal.side in OTHER
+                    and {*map(type, words)} == {str} and {*map(type, numbers)} == {int}):
+                return journal
+        except (ValueError, TypeError, AttributeError):
+            pass
+        raise Failure(f"{host.name}: /{HOME}/journal is damaged or of another version. Copy it "
+                      f"from another node, or run /{HOME}/corosync-setup.")
+
+
+def _refuse(reasons: list[str]) -> None:
+    if reasons:
+        raise Failure("\n".join([*reasons, "Nothing was changed."]))
+
+
+def _given(options: Options) -> dict[str, str]:
+    return directory_read(Path(options.packages or os.path.dirname(os.path.realpath(sys.argv[0]))))
+
+
+def packages_collect(options: Options, hosts: list[Host]) -> None:
+    say(f"Step: collect both sets of packages on {names(hosts)}.")
+    call_all(hosts, "switch_draft")
+    for name, data in _given(options).items():
+        for at in range(0, len(data), CHUNK):
+            call_all(hosts, "switch_receive", name, data[at:at + CHUNK])
+    call_all(hosts, "switch_collect")
+
+
+def single_check(host: Host) -> tuple[str, Journal | None]:
+    """Returns the installed side and the journal of a machine without corosync.conf."""
+    facts = host.call("switch_facts")
+    journal = Journal.read(host, facts["journal"]) if facts["journal"] else None
+    is_node = facts["has_daemon"] or (journal and journal.boots)
+    if is_node:
+        _refuse([f"{host.name} is a node of a cluster, but has no corosync.conf. Restore it."])
+    _refuse([f"{host.name}: {reason}" for reason in facts["obstacles"]])
+    return side_of(facts["version"]), journal
+
+
+def result_check(run: Run, hosts: list[Host], side: str, needs_daemon: bool = True) -> None:
+    hosts, faults = run.step("check the unit, the files and the libraries", hosts), []
+    for host, found in zip(hosts, call_all(hosts, "switch_verify", side, needs_daemon)):
+        faults += [f"{host.name}: {fault}" for fault in found["faults"]]
+        for problem in library_problems(host.name, found["stale"]):
+            say(f"Warning: {problem}")
+        for path in found["copies"] if side == OURS else ():
+            say(f"Warning: {path} hides the package's unit on {host.name}, so a failed daemon is "
+                "not restarted. Move your changes into a drop-in, delete that file, and run: "
+                "systemctl daemon-reload")
+        for unit in found["stopped"]:
+            say(f"Warning: {unit} has not started again on {host.name}.")
+    if faults:
+        raise Failure("\n".join([f"The nodes have {TITLES[side]}, but need repair.", *faults]))
+
+
+class Survey:
+    """The nodes as the command finds them."""
+
+    def __init__(self, options: Options, local: Host, goal: str) -> None:
+        self.options, self.local, self.goal = options, local, goal
+        self.facts = {local: local.call("switch_facts")}
+        self.collected: list[Host] = []
+        # Only our daemon can tell how it reads the node list, so its package is needed first.
+        facts = self.facts[local]
+        if not facts["journal"] and (side_of(facts["version"]) != goal
+                                     or (goal == THEIRS and facts["running"] != goal)):
+            self._obstacles_refuse()
+            self._collect([local])
+        self.own = self._settings(local)
+        self.own.list_check()
+        say(f"Step: connect to {', '.join(node.names[0] for node in self.own.nodes)}.")
+        self.hosts, self.errors = reach_all(options, local, self.own.nodes)
+        self.all = list(self.hosts.values())
+        self.facts = dict(zip(self.all, call_all(self.all, "switch_facts")))
+        self.journal = next((Journal.read(host, facts["journal"])
+                             for host, facts in self.facts.items() if facts["journal"]), None)
+        _refuse([str(e) for e in self.errors.values() if not isinstance(e, Unreachable)])
+        if self.errors and not self.journal:
+            _refuse([*map(str, self.errors.values()), "All nodes must change together. Start the "
+                     "missing ones, or remove them from the cluster."])
+        self.is_there = all(facts["running"] == side_of(facts["version"]) == goal
+                            for facts in self.facts.values())
+        if not self.is_there:
+            self._obstacles_refuse()
+
+    def knet_start_s(self) -> float:
+        """Estimates how long the distribution's daemons need to bring a link up and to meet."""
+        def number(key: str, default: float) -> float:
+            value = self.own.keys.get(f"totem.{key}", "")
+            return max(1, int(value)) if value.isdecimal() else default
+
+        token_ms = (number("token", 3000)
+                    + number("token_coefficient", 650) * max(0, len(self.own.nodes) - 2))
+        pongs = number("interface.0.knet_pong_count", 2)
+        ping_ms = number("interface.0.knet_ping_interval", token_ms / pongs / 2)
+        return 1.5 + (pongs + 1) * ping_ms / 1000
+
+    def _settings(self, host: Host) -> Settings:
+        return Settings(host, host.text or "", host.call("switch_keys"))
+
+    def _obstacles_refuse(self) -> None:
+        _refuse([f"{host.name}: {reason}" for host, facts in self.facts.items()
+                 for reason in facts["obstacles"]])
+
+    def _collect(self, hosts: list[Host]) -> None:
+        if hosts := [host for host in hosts if host not in self.collected]:
+            packages_collect(self.options, hosts)
+            self.collected += hosts
+
+    def _files_check(self) -> None:
+        own, files = self.own, [*map(self._settings, self.all)]
+        for file in files:
+            if key := own.difference(file):
+                _refuse([f"The files of {self.local.name} and {file.host.name} differ in {key}; "
+                         f"see {file.place(key)}."])
+        if own.has_key_file:
+            keys = keys_read(files)
+            _refuse([f"The keys of {self.all[0].name} and {host.name} differ."
+                     for host, key in zip(self.all, keys) if key != keys[0]])
+        # A rollback needs the other daemon to start as well.
+        remarks = {side: call_all(self.all, "switch_test", side)[0] for side in OTHER}
+        for line in remarks[OURS].splitlines() if self.goal == OURS else []:
+            say(f"    {line}")
+        versions = {side: self.local.call("switch_versions", side)["corosync"] for side in OTHER}
+        if ([*map(int, re.findall(r"\d+", versions[THEIRS])[:3])] > [3, 1, 10]
+                and own.keys.get("totem.transport", "knet") == "knet"
+                and not {"totem.crypto_cipher", "totem.secauth"} & own.keys.keys()):
+            _refuse(["Only one of the two daemons encrypts by default. Write crypto_cipher and "
+                     "crypto_hash into the section totem first."])
+        if self.knet_start_s() > 5 and own.keys.get("totem.transport", "knet") == "knet":
+            say("Note: With this token time, the distribution's daemon may need "
+                f"{self.knet_start_s():.0f} s for quorum after its start. knet_ping_interval: 200 "
+                "with a knet_ping_timeout in totem.interface shortens that.")
+        say(f"Note: corosync {versions[self.goal]} replaces {versions[OTHER[self.goal]]}.")
+
+    def _dangers_check(self) -> None:
+        """Corosync 3 hides a stonith-watchdog-timeout that is too short, so that danger is new."""
+        found = self.found
+        present = replace(
+            picture_make({node: host.name for node, host in self.hosts.items()}, found,
+                         best([each.view() for each in found.values()]), 0),
+            rules=rules_of(self.own, 0))
+        ours = present.loaded(replace(rules_of(self.own, self.local.call("switch_silence")),
+                                      has_usual_times=True))
+        dangers_check(replace(present, wait_ms=0), [replace(ours, quorate=True)],
+                      self.options.force)
+        if any(key.startswith("uidgid.") for key in self.own.all):
+            say("Note: Users of uidgid may connect, but need 'rights: change' to change anything.")
+        if any(call_all(self.all, "switch_has", "check_mk_agent")):
+            say("Note: Checkmk needs 'corosync-setup set system.list_latency=no' afterwards.")
+        if self.own.is_on("resources.watchdog_device"):
+            say("Note: The new daemon does not feed resources.watchdog_device.")
+
+    def _state_check(self) -> None:
+        """Says what follows from a cluster that is not whole."""
+        views = dict(zip(self.all, call_all(self.all, "switch_view")))
+        if all(view["members"] == sorted(self.hosts) for view in views.values()):
+            return
+        facts = {host: self.found[node].fencing() or Fencing() for node, host in self.hosts.items()}
+        if stopped := [host for host in self.all if facts[host].installed and not host.pacemaker]:
+            say(f"Note: Pacemaker stays stopped on {names(stopped)}.")
+        # The tools of one implementation get no answer from a running daemon of the other.
+        known = [host for host in self.all if views[host]["members"]]
+        if outside := [host for host in pacemaker.running(known) if not views[host]["quorate"]]:
+            say(f"Note: Pacemaker has no quorum on {names(outside)}. It may start resources there "
+                "when the switch has ended.")
+        guarded = [host for host in stopped if not host.active and facts[host].watchdog_s]
+        if guarded and not self.options.force:
+            _refuse([f"sbd starts with corosync on {names(guarded)}, and resets a node on which "
+                     "Pacemaker does not follow. Disable sbd there first. --force accepts that."])
+
+    def _cluster_note(self) -> Journal:
+        """Each node tells its own part, because the nodes may be in several partitions."""
+        views = dict(zip(self.all, call_all(self.all, "switch_view")))
+        journal = Journal(1, OTHER[self.goal], min(view["votes"] for view in views.values()),
+                          [], None, {}, {}, {})
+        reasons = []
+        for node, host in self.hosts.items():
+            journal.boots[str(node)] = self.facts[host]["boot"]
+            journal.groups += [pair for pair in host.call("switch_groups") if pair[1] == node]
+            journal.units[str(node)], lost = host.call("switch_clients", node)
+            reasons += [f"{host.name}: {reason}" for reason in lost]
+        quorate = [host for host in self.all if views[host]["quorate"]]
+        # The setting of a partition with quorum comes last, and so it counts.
+        for node, host in sorted(self.hosts.items(), key=lambda pair: pair[1] in quorate):
+            if host.pacemaker:
+                cib = pacemaker.cib(host)
+                reasons += of_pacemaker(cib, set().union(*journal.units.values()))
+                journal.maintenance = maintenance.setting(cib)
+                journal.attributes[str(node)] = maintenance.attributes(cib, node)
+        _refuse(list(dict.fromkeys(reasons)))
+        return journal
+
+    def check(self) -> Journal:
+        if self.goal == THEIRS and WITNESS in self.own.keys:
+            _refuse(["The distribution's daemon knows no witness. First run: "
+                     + self.options.line("witness", "remove")])
+        say(f"Step: check the members and their programs on {names(self.all)}.")
+        self.found = survey(self.hosts, self.options.force)
+        self._cluster_note()
+        self._state_check()
+        self._collect(self.all)
+        say(f"Step: check the files, keys and ports on {names(self.all)}.")
+        self._files_check()
+        if self.goal == OURS:
+            self._dangers_check()
+        try:
+            if len(self.all) > 1:
+                Network(self.own, self.hosts, {}).check(self.hosts)
+        except Failure as error:
+            _refuse([str(error)])
+        # Downloads can take long, and the journal must be fresh.
+        return self._cluster_note()
