@@ -91,6 +91,7 @@ dist_setupcommon_DATA = \
 	tools/setup/corosync_setup/common/probe.py \
 	tools/setup/corosync_setup/common/programs.py \
 	tools/setup/corosync_setup/common/protocol.py \
+	tools/setup/corosync_setup/common/questions.py \
 	tools/setup/corosync_setup/common/quorum.py \
 	tools/setup/corosync_setup/common/remarks.py \
 	tools/setup/corosync_setup/common/sides.py \

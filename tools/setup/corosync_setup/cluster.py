@@ -14,6 +14,7 @@ from typing import Collection, Iterable, Mapping
 from . import Failure
 from .common import probe
 from .common.fencing import Fencing
+from .common.questions import NEEDED_ANSWERS
 from .findings import Findings, best
 from .forecast import Forecast
 from .host import Host, Unreachable, call_all
@@ -25,7 +26,6 @@ from .run import Run, names, say
 from .settings import Node, Settings
 
 SURVEY_S = 60
-NEEDED_ANSWERS = {"votes", "links", "test", "loaded", "fencing"}
 MEMBERS_FILE = "last-members"
 State = tuple[list[int], bool]      # the members, and whether they have quorum
 

@@ -13,11 +13,11 @@ from . import Failure
 from .common.edit import Text
 from .common.fencing import Fencing
 from .common.protocol import SURVEY_MARK
+from .common.questions import QUESTIONS, Reply
 from .common.remarks import Remarks
 from .settings import Settings
 from .witness_state import WitnessState
 
-ROW = re.compile(r"^ *([1-9]\d{0,9}) +(?:(\d{1,9}) +(NR|N?A,N?V,N?MW) +)?([^\s,]+)", re.M)
 LOSS_PERMILLE = 10
 TOO_SLOW = "It has not answered in time."
 
@@ -67,6 +67,10 @@ class Findings:
             if isinstance(status, int) and isinstance(text, str):
                 self.answers[name] = status, text
 
+    def read(self, name: str) -> Any:
+        """Returns the answer as its question parses it, or None if it is unreadable."""
+        return QUESTIONS[name].parse(Reply(*self.answers.get(name, Reply())))
+
     def failed(self, name: str) -> bool:
         return self.answers.get(name, (0, ""))[0] != 0
 
@@ -85,11 +89,12 @@ class Findings:
         return int(digits) if digits else None
 
     def version(self, name: str) -> str | None:
-        return self.match(name, r"\b(\d+\.\d[\w.+~-]*)") if self.text(name) else None
+        version: str | None = self.read(name)
+        return version
 
     def view(self) -> View:
         """Reads the text of corosync-quorumtool, which all generations print alike."""
-        rows = ROW.findall(self.output("votes").partition("Membership information")[2])
+        rows = self.read("votes") or []
         return View(bool(self.match("votes", r"^Quorate: *(Yes)")), self.number("Total votes"),
                     self.number("Expected votes"), self.number("Quorum"),
                     {int(number): Member(int(votes or 0), flags.startswith("A,V"), address)
@@ -109,7 +114,7 @@ class Findings:
         faults: list[tuple[int, int | None, str]] = []
         with suppress(ValueError, TypeError, LookupError, AttributeError, OverflowError,
                       RecursionError):
-            for node in json.loads(self.text("links"))["nodes"]:
+            for node in self.read("links"):
                 number = int(node["nodeid"])
                 faults += [(number, int(link["link"]), fault) for link in node["links"]
                            if not node["local"] and (fault := _link_fault(link))]
@@ -121,16 +126,18 @@ class Findings:
         """Returns the nodes to which no link works."""
         with suppress(ValueError, TypeError, LookupError, AttributeError, RecursionError):
             return frozenset(
-                node["nodeid"] for node in json.loads(self.text("links"))["nodes"]
+                node["nodeid"] for node in self.read("links")
                 if not node["local"] and {_link_fault(link) for link in node["links"] if
                                           link["enabled"] and not link.get("unused")} == {"down"})
         return frozenset()
 
     def remarks(self) -> Remarks | None:
-        return Remarks.read(self.text("test"))
+        said: Remarks | None = self.read("test")
+        return said
 
     def fencing(self) -> Fencing | None:
-        return Fencing.read(self.text("fencing"))
+        facts: Fencing | None = self.read("fencing")
+        return facts
 
     def pending(self) -> dict[str, str]:
         """Returns the keys of the file that the daemon does not use, and what each needs."""
@@ -143,13 +150,13 @@ class Findings:
 
     def prediction(self, events: str) -> str:
         with suppress(ValueError, TypeError, LookupError, RecursionError):
-            return str(json.loads(self.text("forecast"))[events])
+            return str(self.read("forecast")[events])
         return ""
 
     def loaded(self) -> Settings | None:
         """Returns the settings of the running daemon, or else those of the file."""
         with suppress(ValueError, TypeError, AttributeError, Failure, RecursionError):
-            text, printed = json.loads(self.text("loaded"))
+            text, printed = self.read("loaded")
             if isinstance(text, str) and printed:
                 loaded = Settings(self.host, text, printed, self.file.members if self.file else ())
                 loaded.flat()       # This fails if an id is missing.

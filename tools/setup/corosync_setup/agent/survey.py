@@ -23,30 +23,25 @@ from typing import Any, Callable
 
 from .. import Failure
 from ..common import delays, probe, remarks
-from ..common.constants import SILENCE_KEYS
 from ..common.programs import must
 from ..common.protocol import NOT_INSTALLED, SURVEY_MARK, UNREADABLE
+from ..common.questions import FIRST, PID, QUESTIONS, Method, When
 from ..common.quorum import predict
 from ..common.sides import HOME
-from ..common.witness import KEYS
 from . import fence_delays, fencing, libraries, loaded, remarks as agent_remarks
 from .core import Agent, Requests
 from .files import text_read
 
-QUESTIONS = {"votes": "corosync-quorumtool -s -p -i", "links": "corosync-cfgtool -s --json",
-             "device": "corosync-qdevice-tool -s", "installed": "corosync -v",
-             "witness": f"corosync-cmapctl {KEYS}",
-             "times": "corosync-cmapctl runtime.config.totem. runtime.patience."}
-PID = "systemctl show --value --property=MainPID corosync"
-STATUS_ONLY = "device", "installed", "pid running", "libraries"
-FAILOVER = {"silences": f"corosync-cmapctl -m stats {SILENCE_KEYS}"}
-
 
 class Survey:
-    def __init__(self, file: Path, seconds: float) -> None:
-        self.file, self.end, self.lock = file, time.monotonic() + seconds, Lock()
+    def __init__(self, agent: Agent, seconds: float, salt: str = "", with_failover: bool = False
+                 ) -> None:
+        self.agent, self.salt, self.with_failover = agent, salt, with_failover
+        self.file, self.end, self.lock = agent.file, time.monotonic() + seconds, Lock()
+        self.text = ""
 
     def tell(self, name: str, status: int, text: str) -> None:
+        assert name in QUESTIONS
         with self.lock, suppress(OSError):
             sys.stdout.write(SURVEY_MARK.decode() + json.dumps([name, status, text]) + "\n")
             sys.stdout.flush()
@@ -68,6 +63,31 @@ class Survey:
             delays.tool_check(done.stderr)
         return text
 
+    def answer(self, name: str) -> None:
+        source = QUESTIONS[name].source
+        if isinstance(source, Method):
+            getattr(self, source.name)()
+        else:
+            self.ask(name, source)
+
+    def begin(self, asked: list[str]) -> None:
+        try:
+            self.text = text_read(self.file) or ""
+            self.tell("file", 0 if self.text else 1, self.text)
+        except (OSError, Failure) as error:
+            self.tell("file", 1 if isinstance(error, Failure) else UNREADABLE, "")
+        self.tell("asked", 0, json.dumps([name for name in asked
+                                          if not QUESTIONS[name].is_optional]))
+
+    def switch(self) -> None:
+        self.tell("switch", 0, "")
+
+    def proxmox(self) -> None:
+        self.tell("proxmox", 0, "")
+
+    def libraries(self) -> None:
+        libraries.look(self.tell, self.end - time.monotonic())
+
     def daemon(self) -> None:
         pid = self.ask("pid", PID).strip()
         if pid.isdecimal():
@@ -75,16 +95,16 @@ class Survey:
         else:
             self.tell("running", 1, "")
 
-    def names(self, text: str) -> None:
+    def names(self) -> None:
         """Tells whether each unresolved name got an answer.  status may not await the second."""
-        lookups = probe.lookups_start(probe.host_names(text))
+        lookups = probe.lookups_start(probe.host_names(self.text))
         for seconds in probe.SILENT_S, min(probe.LOOKUP_S, self.end - time.monotonic()):
             for each in lookups:
                 each.join(seconds - each.age_s)
             self.tell("names", 0, json.dumps({each.query: each.is_answered for each in lookups
                                               if not each.found}))
 
-    def test(self, agent: Agent) -> None:
+    def test(self) -> None:
         def run(*words: str) -> subprocess.CompletedProcess[str]:
             runs.append(self.run(*words))
             return runs[-1]
@@ -96,13 +116,14 @@ class Survey:
         self.tell("test", 0 if has_judged and not is_garbled else UNREADABLE, text)
         said, copy = remarks.Remarks.read(text), None
         if said and (said.changes or not said.starts):
-            copy = loaded.read(self.run(*PID.split()).stdout.strip(), said.changes, agent.parse)
+            copy = loaded.read(self.run(*PID.split()).stdout.strip(), said.changes,
+                               self.agent.parse)
         self.tell("loaded", 0, json.dumps(copy))
 
-    def forecast(self, agent: Agent, with_failover: bool) -> None:
+    def forecast(self) -> None:
         """status has no connection for later questions."""
         answers = {"": predict(self.run, "")}
-        for number in agent.joined() if with_failover and answers[""] else ():
+        for number in self.agent.joined() if self.with_failover and answers[""] else ():
             answers[f"leave={number}"] = predict(self.run, f"leave={number}")
         self.tell("forecast", 0, json.dumps(answers))
 
@@ -113,16 +134,17 @@ class Survey:
         found = fence_delays.look(self.run)
         self.tell("delays", 0 if found else 1, json.dumps(found and found._asdict()))
 
-    def key(self, text: str, salt: str) -> None:
+    def key(self) -> None:
         """The digest serves only for the comparison within one run."""
         keys = self.ask("keys", f"env RES_OPTIONS={probe.NO_NAME_SERVER} corosync --print -c",
                         str(self.file))
-        if not re.search(r"^totem\.", keys, re.M) and "keyfile" in text.lower():
+        if not re.search(r"^totem\.", keys, re.M) and "keyfile" in self.text.lower():
             return      # The path is not known.
         named = re.search(r"^totem\.keyfile \(str\) = (.*)$", keys, re.M)
         try:
             with open(named[1] if named else self.file.with_name("authkey"), "rb") as file:
-                self.tell("key", 0, hashlib.sha256(salt.encode() + file.read(65536)).hexdigest())
+                digest = hashlib.sha256(self.salt.encode() + file.read(65536))
+            self.tell("key", 0, digest.hexdigest())
         except OSError as error:
             self.tell("key", 1 if isinstance(error, FileNotFoundError) else UNREADABLE, "")
 
@@ -139,32 +161,17 @@ def _in_time(work: Callable[..., object], *arguments: str) -> None:
 
 def _take(agent: Agent, salt: str, seconds: float, with_records: bool, with_failover: bool = False,
           is_status: bool = True) -> None:
-    survey, text = Survey(agent.file, seconds), ""
-    try:
-        text = text_read(agent.file) or ""
-        survey.tell("file", 0 if text else 1, text)
-    except (OSError, Failure) as error:
-        survey.tell("file", 1 if isinstance(error, Failure) else UNREADABLE, "")
-    questions = {**QUESTIONS, **(FAILOVER if with_failover else {})}
-    # Each part stands under the names of its answers.  status is OK only with all of them.
-    parts: dict[str, tuple[Any, ...]] = {
-        **{name: (survey.ask, name, line) for name, line in questions.items()},
-        "test loaded": (survey.test, agent),
-        "pid running": (survey.daemon,), "names": (survey.names, text),
-        "keys key": (survey.key, text, salt), "fencing": (survey.fencing,),
-        "libraries": (libraries.look, survey.tell, seconds)}
-    if os.path.exists(f"/{HOME}/journal"):
-        parts["switch"] = survey.tell, "switch", 0, ""
-    if "pve" in os.listdir("/etc"):     # A look into that directory would hang with pmxcfs.
-        parts["proxmox"] = survey.tell, "proxmox", 0, ""
-    if with_records or with_failover:
-        parts["forecast"] = survey.forecast, agent, with_failover
-    if with_failover:
-        parts["delays"] = (survey.delays,)
-    parts = {names: part for names, part in parts.items() if is_status or names not in STATUS_ONLY}
-    survey.tell("asked", 0, json.dumps(["file", *" ".join(parts).split()]))
-    threads = [Thread(target=_in_time, args=part)
-               for part in [*parts.values(), *[(survey.records,)] * with_records]]
+    applies = {When.ALWAYS: True, When.STATUS: is_status, When.FAILOVER: with_failover,
+               When.RECORDS: with_records, When.FORECAST: with_records or with_failover,
+               When.SWITCH: os.path.exists(f"/{HOME}/journal"),
+               # A look into that directory would hang with pmxcfs.
+               When.PROXMOX: "pve" in os.listdir("/etc")}
+    asked = [name for name, question in QUESTIONS.items() if applies[question.when]]
+    survey = Survey(agent, seconds, salt, with_failover)
+    survey.begin(asked)
+    by_source = {QUESTIONS[name].source: name for name in asked}
+    threads = [Thread(target=_in_time, args=(survey.answer, name))
+               for source, name in by_source.items() if source != FIRST]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -174,12 +181,12 @@ def _take(agent: Agent, salt: str, seconds: float, with_records: bool, with_fail
 def _again(agent: Agent, seconds: float, with_pacemaker: bool, with_witness: bool
            ) -> tuple[list[int], bool]:
     """Repeats the answers that change by themselves.  Returns the members, and their quorum."""
-    survey = Survey(agent.file, seconds)
+    survey = Survey(agent, seconds)
     survey.tell("file", 0, text_read(agent.file) or "")
     members = agent.joined()
-    votes = survey.ask("votes", QUESTIONS["votes"])
+    votes = survey.ask("votes", str(QUESTIONS["votes"].source))
     for name in ["links"] + ["witness"] * with_witness:
-        survey.ask(name, QUESTIONS[name])
+        survey.answer(name)
     if with_pacemaker:
         survey.fencing()
     return members, bool(re.search(r"^Quorate: *Yes", votes, re.M))
@@ -188,4 +195,4 @@ def _again(agent: Agent, seconds: float, with_pacemaker: bool, with_witness: boo
 def requests(agent: Agent) -> Requests:
     return {"survey": functools.partial(_take, agent),
             "survey_again": functools.partial(_again, agent),
-            "survey_times": lambda: must(*QUESTIONS["times"].split())}
+            "survey_times": lambda: must(*str(QUESTIONS["times"].source).split())}

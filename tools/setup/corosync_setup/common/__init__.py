@@ -3,6 +3,7 @@
 """The code that both the agent and the command need.  It imports no other package.
 
     protocol   the lines between the two
+    questions  the table of the survey's questions
     constants  names that both use, with sides for switch, and witness
     programs   running a program
     waiting    waiting for a condition

@@ -7,38 +7,20 @@ can never answer is only a remark.
 """
 from __future__ import annotations
 
-import json
 import re
-from contextlib import suppress
-from typing import Any, Callable
 
 from ..common import delays, probe
-from ..common.fence_delays import Delays
 from ..common.fencing import Fencing
-from ..common.protocol import NOT_INSTALLED, UNREADABLE
+from ..common.protocol import UNREADABLE
+from ..common.questions import QUESTIONS, json_read
 from ..findings import TOO_SLOW, Findings
 
 MORE_TIME = "--wait allows more."
-SUBJECTS = {"asked": "the list of checks", "file": "the settings", "keys": "the settings",
-            "loaded": "the loaded settings", "forecast": "quorum",
-            "test": "the loaded settings", "votes": "quorum", "device": "the quorum device",
-            "installed": "the version", "pid": "the version", "running": "the version",
-            "times": "the daemon's timeouts", "names": "the host names",
-            "fencing": "Pacemaker and sbd", "delays": "the fence delays"}
-FROM_DAEMON = {"votes", "links", "witness", "times", "silences", "running", "device"}
-
-
-def json_read(text: str, kind: type) -> Any:
-    """Returns None unless the text is JSON of this type."""
-    with suppress(ValueError, RecursionError):
-        if isinstance(value := json.loads(text), kind):
-            return value
-    return None
 
 
 def name_problems(found: Findings) -> list[str]:
     """Returns sentences with {} in place of the node."""
-    names = json_read(found.text("names"), dict) or {}
+    names = found.read("names") or {}
     unknown = ", ".join(name for name, is_answered in names.items() if is_answered)
     problems = [f"On {{}}, a name does not resolve: {unknown}."] * bool(unknown)
     if not all(names.values()):
@@ -48,7 +30,7 @@ def name_problems(found: Findings) -> list[str]:
 
 
 def _subjects(names: list[str]) -> str:
-    return ", ".join(dict.fromkeys(SUBJECTS.get(name, f"the {name}") for name in names))
+    return ", ".join(dict.fromkeys(QUESTIONS[name].subject for name in names))
 
 
 class Unchecked:
@@ -57,9 +39,10 @@ class Unchecked:
     def __init__(self, found: Findings, is_member: bool) -> None:
         self.found, self.fencing = found, found.fencing() or Fencing()
         self.is_foreign = bool(re.match(r"[23]\.(?!99)", found.version("installed") or ""))
-        asked = ["asked", *map(str, json_read(found.text("asked"), list) or [])]
+        asked = [*dict.fromkeys(["asked", *(found.read("asked") or [])])]
         self.late = [name for name in asked if self._is_late(name)]
-        refused = {name for name in FROM_DAEMON if found.answers.get(name, (0, ""))[0] > 0}
+        refused = {name for name, question in QUESTIONS.items()
+                   if question.needs_daemon and found.answers.get(name, (0, ""))[0] > 0}
         needless = self._impossible() | (set() if is_member else refused)
         self.unreadable = [name for name in asked if name in found.answers
                            and name not in {*self.late, *needless} and not self._is_readable(name)]
@@ -86,26 +69,11 @@ class Unchecked:
 
     def _is_readable(self, name: str) -> bool:
         found = self.found
-        status, output = found.answers[name]
+        status = found.answers[name][0]
         if status < 0 or status == UNREADABLE:
             return False
-        text = found.text(name)
-        if name in ("witness", "times", "silences"):
-            # corosync-cmapctl prints nothing if the daemon has no such keys.
-            return ") = " in text or (not output and status != NOT_INSTALLED)
-        readers: dict[str, Callable[[], object]] = {
-            "asked": lambda: json_read(text, list),
-            "names": lambda: json_read(text, dict) is not None,
-            "loaded": lambda: text == "null" or json_read(text, list),
-            "forecast": lambda: json_read(text, dict),
-            "votes": lambda: found.view().members,
-            "links": lambda: isinstance((json_read(text, dict) or {}).get("nodes"), list),
-            "device": lambda: status != 0 or "State:" in text,
-            "installed": lambda: found.version(name), "running": lambda: found.version(name),
-            "pid": text.strip().isdecimal, "test": found.remarks, "fencing": found.fencing,
-            "keys": lambda: ") = " in text or found.is_invalid(),
-            "delays": lambda: Delays.read(text)}
-        return name not in readers or bool(readers[name]())
+        has_nothing_to_print = name == "keys" and found.is_invalid()
+        return has_nothing_to_print or found.read(name) is not None
 
     def problems(self) -> list[str]:
         found, late = self.found, self.late[:]

@@ -11,13 +11,14 @@ from typing import Any
 from .. import fallback, judge
 from ..common.fencing import Fencing
 from ..common.programs import command_within
+from ..common.questions import json_read
 from ..common.quorum import YES, predict
 from ..common.sides import HOME
 from ..findings import TOO_SLOW, Findings, best, library_problems
 from ..forecast import Forecast
 from ..picture import picture_make
 from ..settings import OWN_KEYS, WITNESS, WITNESS_PREFERRED, Node, Settings
-from .unchecked import MORE_TIME, Unchecked, json_read, name_problems
+from .unchecked import MORE_TIME, Unchecked, name_problems
 
 Report = dict[str, Any]
 PREDICT_S = 0.2
