@@ -19,6 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure  # noqa: E402
 from corosync_setup.host import Unreachable, call_all  # noqa: E402
 from corosync_setup.judge import Machine, Picture  # noqa: E402
+from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.steps.load import Load  # noqa: E402
@@ -128,7 +129,7 @@ class World:
         old, files = self.rules[OLD], self._files(OLD)
         present = Picture(old, "", {n: Machine(f"n{n}", old) for n in self.nodes}, True)
         plan = Plan(SimpleNamespace(
-            hosts=self.nodes, local=self.nodes.get(local), options=SimpleNamespace(force=False),
+            hosts=self.nodes, local=self.nodes.get(local), options=Options(),
             files={file.host: file for file in files.values()}, picture=lambda others: present,
             states=dict.fromkeys(self.nodes, ([], False))), run)
         load = Load(self._files(NEW), rules=self.rules[NEW])

@@ -14,8 +14,10 @@ sys.dont_write_bytecode = True
 PACKAGE = Path(__file__).resolve().parents[2] / "tools/setup/corosync_setup"
 sys.path.insert(0, str(PACKAGE.parent))
 from corosync_setup import Failure, main  # noqa: E402
+from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
 from corosync_setup.judge import Machine, Picture  # noqa: E402
+from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.steps import plan as steps  # noqa: E402
@@ -103,13 +105,13 @@ def picture(*members, answers=None):
 @patch.multiple(steps, RECOVERY_S=0, CURRENT_S=0)
 @patch("builtins.print", MagicMock())
 class Plans(unittest.TestCase):
-    def plan(self, present):
+    def plan(self, present, *accepted):
         self.hosts = {n: MagicMock(pacemaker=False, active=n in present.members)
                       for n in RULES.votes}
         for number, host in self.hosts.items():
             host.name, host.call.return_value = f"n{number}", []
         cluster = MagicMock(hosts=self.hosts, picture=lambda others: present)
-        cluster.options.force = False
+        cluster.options = Options(accepted=accepted)
         plan = steps.Plan(cluster, Run(False))
         plan.workload = MagicMock()
         return plan
@@ -135,6 +137,20 @@ class Plans(unittest.TestCase):
             with self.assertRaisesRegex(Failure, text):
                 plan.do(step)
             self.hosts[2].send.assert_not_called()
+
+    def test_only_its_own_name_overrides_a_check_before_and_during_a_command(self):
+        others = set(Check) - {Check.QUORUM}
+        with self.assertRaisesRegex(Failure, "changed. --accept quorum or --force accepts that"):
+            self.plan(picture(1, 2), *others).check(Leave({2: self.hosts[2]}))
+        self.plan(picture(1, 2), Check.QUORUM).check(Leave({2: self.hosts[2]}))
+        for members in (1, 2), (2,):
+            plan = self.plan(picture(1, 2, 3), *others)
+            plan.check(step := Leave({2: self.hosts[2]}))
+            plan.cluster.picture_again.return_value = picture(*members)
+            with self.assertRaisesRegex(Failure, "--accept quorum or --force"):
+                plan.confirm(step)
+            plan.options.accepted = [Check.QUORUM]
+            plan.confirm(step)
 
     def test_a_node_that_returns_is_not_removed_unchecked(self):
         plan, load = self.plan(picture(1, 2)), Load({}, leavers=[3])

@@ -81,6 +81,7 @@ dist_setupcommands_DATA = \
 setupcommondir = $(setupmodulesdir)/common
 dist_setupcommon_DATA = \
 	tools/setup/corosync_setup/common/__init__.py \
+	tools/setup/corosync_setup/common/checks.py \
 	tools/setup/corosync_setup/common/cib.py \
 	tools/setup/corosync_setup/common/constants.py \
 	tools/setup/corosync_setup/common/crm_mon.py \

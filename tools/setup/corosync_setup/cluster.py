@@ -13,6 +13,7 @@ from typing import Collection, Iterable, Mapping
 
 from . import Failure
 from .common import probe
+from .common.checks import Check, Refusal, offer
 from .common.fencing import Fencing
 from .common.questions import NEEDED_ANSWERS
 from .findings import Findings, best
@@ -27,6 +28,8 @@ from .settings import Node, Settings
 
 SURVEY_S = 60
 MEMBERS_FILE = "last-members"
+NO_QUORUM = ("The cluster has no quorum. Start the missing nodes first. If they run but have "
+             "missed a change, run 'corosync-setup sync'.")
 State = tuple[list[int], bool]      # the members, and whether they have quorum
 
 
@@ -86,7 +89,8 @@ class Cluster:
         members = self.partition()[0] if self.absent else []
         for node in self.absent:
             if node.id in members:
-                raise Failure(f"{self.errors[node.id]}\n{node.names[0]} is a member, so the "
+                raise Refusal(Check.UNREACHABLE_MEMBER,
+                              f"{self.errors[node.id]}\n{node.names[0]} is a member, so the "
                               "command must reach it. Repair ssh, or stop corosync there.")
         return self
 
@@ -131,14 +135,13 @@ class Cluster:
             hosts = list(self.hosts.values())
             raise Failure(f"corosync does not run on {names(hosts)}. Start it first.")
         if needs_quorum and not quorate:
-            raise Failure("The cluster has no quorum. Start the missing nodes first. If they run "
-                          "but have missed a change, run 'corosync-setup sync'.")
+            raise Refusal(Check.INQUORATE, NO_QUORUM)
         return {number: host for number, host in self.hosts.items() if number in members}
 
     def picture(self, others: Mapping[int, Host] | None = None) -> Picture:
         """The other hosts come or go, so their files and daemons may be of another cluster."""
         hosts = {**self.hosts, **(others or {})}
-        self.found = survey(hosts, self.options.force)
+        self.found = survey(hosts, self.options)
         for number, host in self.hosts.items():
             self.found[number].file, self.found[number].host = self.files.get(host), host
         return self._picture(hosts, {node.id: node.names[0] for node in self.own.nodes})
@@ -207,7 +210,8 @@ def machines_check(file: Settings) -> None:
     for node in file.nodes:
         own = {re.sub(r"^(127\..*|::1)$", "localhost", name) for name in node.addresses.values()}
         if own & seen:
-            raise Failure("Two nodes share a machine, so it is unclear which service is meant; "
+            raise Refusal(Check.SHARED_MACHINE,
+                          "Two nodes share a machine, so it is unclear which service is meant; "
                           f"see {file.place(f'nodeid of node {node.id}')}.")
         seen |= own
 
@@ -217,29 +221,35 @@ def keys_read(files: Iterable[Settings]) -> list[str | None]:
             for file in files]
 
 
-def survey(hosts: Mapping[int, Host], force: bool) -> dict[int, Findings]:
+def survey(hosts: Mapping[int, Host], options: Options) -> dict[int, Findings]:
     found, salt = {number: Findings() for number in hosts}, secrets.token_hex(16)
     for host in hosts.values():
         host.send("survey", salt, SURVEY_S, False, False, False)
     for number, host in hosts.items():
         host.answer(found[number].take)
-        if not force and NEEDED_ANSWERS - found[number].answers.keys():
-            raise Failure(f"corosync or Pacemaker on {host.name} has not answered in time, so the "
-                          "dangers are not known. --force accepts that.")
+        if NEEDED_ANSWERS - found[number].answers.keys() and not options.accepts(Check.UNANSWERED):
+            raise Refusal(Check.UNANSWERED,
+                          f"corosync or Pacemaker on {host.name} has not answered in time, so the "
+                          f"dangers are not known. {offer(Check.UNANSWERED)} accepts that.")
         for program in (found[number].fencing() or Fencing()).failed[:1]:
             say(f"Warning: {program} has failed on {host.name}, so Pacemaker and sbd were not "
                 "fully checked there.")
     return found
 
 
-def dangers_check(present: Picture, steps: list[Picture], force: bool,
+def unaccepted(dangers: Iterable[Danger], options: Options) -> dict[Danger, Check]:
+    return {each: each.check for each in dangers if each.check and not options.accepts(each.check)}
+
+
+def dangers_check(present: Picture, steps: list[Picture], options: Options,
                   more: Collection[Danger] = ()) -> None:
     new, left = weigh(present, steps)
     new[:0] = dict.fromkeys(each for each in more if not each.is_mild)
     left += dict.fromkeys(each for each in more if each.is_mild)
-    if new and not force:
-        raise Failure("\n".join(["The command would lead to this:", *(f"  {d.text}" for d in new),
-                                 "Nothing was changed. --force accepts that."]))
+    if refused := unaccepted(new, options):
+        raise Failure("\n".join([
+            "The command would lead to this:", *(f"  {danger.text}" for danger in refused),
+            f"Nothing was changed. {offer(*refused.values())} accepts that."]))
     for danger in new + left:
         if danger in new or steps[-1].members:
             say(f"Warning: {danger.text}")
@@ -260,7 +270,8 @@ def equal_check(files: list[Settings]) -> None:
     for file in files:
         if key := files[0].difference(file):
             choice = " --from NODE" * (file.version == files[0].version)
-            raise Failure(f"The files of {files[0].host.name} and {file.host.name} differ in "
+            raise Refusal(Check.DIFFERENT_FILES,
+                          f"The files of {files[0].host.name} and {file.host.name} differ in "
                           f"{key}; see {file.place(key)}. Repeat the command that was "
                           f"interrupted, or run 'corosync-setup sync{choice}'.")
 

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Collection, Iterable, Iterator, Mapping, NamedTuple
 
 from . import fallback
+from .common.checks import Check
 from .common.fencing import DISK_UNKNOWN, SBD_USUAL_S
 from .common.quorum import DEVICE, NO, WITNESS, YES, Answer
 from .forecast import Forecast, event
@@ -136,11 +137,15 @@ class Picture:
 
 
 class Danger(NamedTuple):
-    """The kind tells it from the others.  A mild one is never refused."""
+    """The kind tells it from the others.  Without a check it is mild, and is never refused."""
 
     kind: str
     text: str
-    is_mild: bool = False
+    check: Check | None
+
+    @property
+    def is_mild(self) -> bool:
+        return self.check is None
 
 
 def device_times_ms(watchdog_s: int) -> tuple[int, int] | None:
@@ -156,12 +161,12 @@ def _of_quorum(picture: Picture) -> Iterator[Danger]:
                 "Pacemaker stops its resources" if picture.has_resources else "programs must wait")
         yield Danger("no quorum", f"The running nodes have no quorum, so {harm}. Start the missing "
                      "nodes" + ", and repair the quorum device" * bool(rules.device)
-                     + ", and check the witness" * rules.has_witness + ".")
+                     + ", and check the witness" * rules.has_witness + ".", Check.QUORUM)
     told = rules.allows_two_sides
     if fallback.allows_two_sides(rules) if told is None else told:
         yield Danger("expected votes", f"With {rules.expected} expected votes of {rules.total}, "
                      "two partitions can have quorum. Run: corosync-setup set "
-                     "quorum.expected_votes=")
+                     "quorum.expected_votes=", Check.EXPECTED_VOTES)
 
 
 def _of_paths(picture: Picture) -> Iterator[Danger]:
@@ -171,7 +176,8 @@ def _of_paths(picture: Picture) -> Iterator[Danger]:
             relays = members.keys() - machine.unreached - {number}
             if all(far in members[relay].unreached for relay in relays):
                 yield Danger("no relay", f"{machine.name} does not reach {members[far].name}, and "
-                             "no member passes the packets on. Repair the network between them.")
+                             "no member passes the packets on. Repair the network between them.",
+                             Check.NO_RELAY)
 
 
 def _of_witness(picture: Picture) -> Iterator[Danger]:
@@ -179,11 +185,11 @@ def _of_witness(picture: Picture) -> Iterator[Danger]:
     if rules.has_idle_witness:
         yield Danger("idle witness", "The witness does not count, because it does not fit the "
                      "nodes or their votes. Run 'corosync-setup witness' with its path, or with "
-                     "'remove'.")
+                     "'remove'.", Check.IDLE_WITNESS)
     if rules.has_witness and picture.is_proxmox and rules.doubt_ms > PROXMOX_MS_MAX:
         yield Danger("proxmox and witness", "The tolerated silence and witness_timeout add up to "
                      f"{rules.doubt_ms} ms, so with the HA of Proxmox a node can outlive its lock. "
-                     f"Shorten them to {PROXMOX_MS_MAX} ms.")
+                     f"Shorten them to {PROXMOX_MS_MAX} ms.", Check.PROXMOX_TIMEOUT)
 
 
 def _of_absent(picture: Picture) -> Iterator[Danger]:
@@ -199,7 +205,8 @@ def _of_absent(picture: Picture) -> Iterator[Danger]:
     if any(answer.quorum not in harmless for answer in answers):
         names = ", ".join(machine.name for machine in deaf.values())
         yield Danger("absent nodes", f"With other files, {names} cannot join, but can get quorum "
-                     "and fence the others. Bring that back first, and run 'corosync-setup sync'.")
+                     "and fence the others. Bring that back first, and run 'corosync-setup sync'.",
+                     Check.ABSENT_NODES)
 
 
 def _option_line(picture: Picture, name: str, seconds: int) -> str:
@@ -254,28 +261,31 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
     if rules.device and rules.sync_timeout_ms > 1000 * least_s:
         yield Danger("sbd and device", "sbd resets all nodes, because the device's sync_timeout "
                      f"exceeds SBD_WATCHDOG_TIMEOUT of {least_s} s. "
-                     + _shorter_device_or(picture, least_s, longer))
+                     + _shorter_device_or(picture, least_s, longer), Check.SBD_SYNC_TIMEOUT)
     if "two_node" in rules.options:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
                      "as the other one stops. Run 'corosync-setup device add HOST'. Or run "
-                     "'corosync-setup witness PATH'.")
+                     "'corosync-setup witness PATH'.", Check.SBD_TWO_NODE)
     remedy = _shorter_or(picture, "totem.silence_timeout", 1000 * least_s - rules.witness_ms,
                          longer)
+    is_default = least_s == SBD_USUAL_S and rules.has_usual_times
     if rules.silence_ms >= 1000 * least_s:
         yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
                      f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
-                     f"meanwhile. {remedy}", least_s == SBD_USUAL_S and rules.has_usual_times)
+                     f"meanwhile. {remedy}",
+                     None if is_default else Check.SBD_TIMEOUT)
     if rules.has_witness and rules.doubt_ms >= 1000 * least_s:
         yield Danger("sbd and witness", "The tolerated silence and witness_timeout add up to "
                      f"{rules.doubt_ms} ms, but SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may "
-                     f"reset the half that would go on. {remedy}")
+                     f"reset the half that would go on. {remedy}", Check.SBD_TIMEOUT)
     limit, wait = _wait_lines(picture, picture.watchdogs_s[-1])
     if wait:
         yield Danger("watchdog fence", "A resource can run twice, because Pacemaker does not wait "
-                     "until sbd has reset a node. Run: " + " && ".join([*limit, *wait]))
+                     "until sbd has reset a node. Run: " + " && ".join([*limit, *wait]),
+                     Check.SBD_WAIT)
     elif limit:
         yield Danger("fence timeout", "Pacemaker before 2.1.8 may give each fence up, because it "
-                     f"waits longer for sbd than stonith-timeout. Run: {limit[0]}", True)
+                     f"waits longer for sbd than stonith-timeout. Run: {limit[0]}", check=None)
 
 
 def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
@@ -288,7 +298,7 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     rules, machines = picture.rules, picture.machines.values()
     if unknown := [each.name for each in machines if each.disk_s == DISK_UNKNOWN]:
         yield Danger("sbd disk unknown", f"The disk of sbd cannot be read on {', '.join(unknown)}, "
-                     "so its times were not checked there.", True)
+                     "so its times were not checked there.", check=None)
     known = [each.disk_s for each in machines if each.disk_s not in ((), DISK_UNKNOWN)]
     if not known:
         return
@@ -298,7 +308,7 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
         yield Danger("sbd disk and device", "sbd resets each node that loses its disk, because the "
                      f"device's sync_timeout exceeds the disk's watchdog of {least_s} s. "
                      + _shorter_device_or(picture, least_s, "Give the disk a longer watchdog."),
-                     True)
+                     check=None)
     # No msgwait covers each such second fault, so only a chosen silence must leave room for one.
     silence_ms = 0 if rules.has_usual_times else rules.silence_ms
     patience_ms = picture.patience_ms if picture.patience_ms > rules.silence_ms else 0
@@ -317,10 +327,11 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
             yield Danger(f"sbd disk and {kind}", f"A resource can run twice, because with {cause} "
                          "a node that loses the network and sbd's disk outlives msgwait of "
                          f"{msgwait_s} s. " + _shorter_or(picture, key, most_ms, longer),
-                         kind == "patience")
+                         None if kind == "patience" else Check.SBD_MSGWAIT)
     if picture.fences and (limit := _limit_lines(picture, msgwait_s + ROOM_S)):
         yield Danger("disk fence timeout", "Pacemaker may give each fence up, because msgwait of "
-                     f"{msgwait_s} s does not fit into stonith-timeout. Run: {limit[0]}", True)
+                     f"{msgwait_s} s does not fit into stonith-timeout. Run: {limit[0]}",
+                     check=None)
 
 
 def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
@@ -330,21 +341,21 @@ def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
     if outdated := ", ".join(each.name for each in machines if each.sbd == "outdated"):
         yield Danger(f"sbd outdated {times_ms}", "The file or the disk of sbd has changed on "
                      f"{outdated} since sbd started, so its times cannot be checked. Run: "
-                     "corosync-setup restart")
+                     "corosync-setup restart", Check.SBD_OUTDATED)
     last = picture.machines[picture.members[0]] if len(picture.members) == 1 else None
     if "two_node" in rules.options and last and (last.watchdog_s or last.disk_s == DISK_UNKNOWN):
         yield Danger("sbd alone", "With two_node, sbd resets a node that is left alone and has no "
-                     "disk that it can read.")
+                     "disk that it can read.", Check.SBD_ALONE)
     relies_on_watchdog = picture.fences and picture.wait_ms
     if relies_on_watchdog and any(each.disk_s for each in machines):
         yield Danger("sbd disk and wait", "A resource can run twice, because sbd with a disk needs "
                      "the device fence_sbd, and Pacemaker may only wait for its watchdog. Run: "
-                     + _option_line(picture, "stonith-watchdog-timeout", 0), True)
+                     + _option_line(picture, "stonith-watchdog-timeout", 0), check=None)
     for each in machines if relies_on_watchdog else ():
         if each.manages and each.sbd == "absent":
             yield Danger("sbd absent", "A resource can run twice, because Pacemaker relies on sbd, "
                          f"which {each.name} lacks. Run: ssh {each.name} systemctl enable sbd && "
-                         f"corosync-setup restart {each.name}", True)
+                         f"corosync-setup restart {each.name}", check=None)
 
 
 def _lacking_sbd(picture: Picture, numbers: Iterable[int]) -> list[Machine]:
@@ -363,7 +374,7 @@ def triggered_by_leave(before: Picture, numbers: Collection[int]) -> Iterator[Da
     for each in _lacking_sbd(before, sorted(managers)):
         yield Danger("election without sbd", f"{each.name} lacks sbd, so it is fenced when "
                      f"Pacemaker elects a new DC. First run: ssh {each.name} systemctl enable sbd "
-                     f"&& corosync-setup restart {each.name}")
+                     f"&& corosync-setup restart {each.name}", Check.SBD_ELECTION)
 
 
 def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Danger]:
@@ -372,17 +383,18 @@ def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Da
         if not each.starts_sbd:
             yield Danger("start without sbd", f"Pacemaker would exit on {each.name}, because "
                          "stonith-watchdog-timeout is set. Configure sbd there, and run: "
-                         f"ssh {each.name} systemctl enable sbd")
+                         f"ssh {each.name} systemctl enable sbd", Check.SBD_START)
     machines = [before.machines[number] for number in numbers]
     if any(0 < before.wait_ms < 1000 * each.watchdog_s for each in machines):
         limit, wait = _wait_lines(before, before.watchdogs_s[-1])
         yield Danger("start with short wait", "Pacemaker would exit, because it waits less than "
                      "SBD_WATCHDOG_TIMEOUT. Restore the previous SBD_WATCHDOG_TIMEOUT. Or run on a "
-                     "node with Pacemaker: " + " && ".join([*limit, *wait]))
+                     "node with Pacemaker: " + " && ".join([*limit, *wait]), Check.SBD_START)
     elif any(each.sbd == "outdated" for each in machines):
         of_times = [*(_of_sbd(before) if before.watchdogs_s else ()), *_of_sbd_disk(before)]
         yield from (Danger("start with unsafe times",
-                           f"The start would activate changed times of sbd: {each.text}")
+                           f"The start would activate changed times of sbd: {each.text}",
+                           each.check)
                     for each in of_times if not each.is_mild and each.kind != "sbd and two_node")
 
 
@@ -390,13 +402,13 @@ def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
     managers = [m for m in picture.machines.values() if m.is_member and m.manages]
     if picture.has_resources and all(machine.is_standby for machine in managers):
         yield Danger("no place", "No node is left that may run Pacemaker's resources. Start "
-                     "Pacemaker on another node, or end its standby.")
+                     "Pacemaker on another node, or end its standby.", Check.NO_PLACE)
     fences = managers and picture.fences and picture.has_quorum
     for machine in picture.machines.values() if fences else ():
         if machine.is_reached and machine.is_unclean and not machine.is_member:
             yield Danger(f"fence of {machine.name}", f"Pacemaker fences {machine.name}, which it "
                          "has lost, or has not seen since its start. Start that node together with "
-                         "the others.")
+                         "the others.", Check.STARTUP_FENCING)
 
 
 def dangers(picture: Picture) -> list[Danger]:

@@ -7,11 +7,14 @@ import argparse
 import ipaddress
 import math
 import shlex
-from typing import Callable
+import textwrap
+from contextlib import contextmanager
+from typing import Callable, Collection, Iterator
 
-from . import Places
+from . import Failure, Places
+from .common.checks import Check, Refusal, offer
 from .host import Host
-from .run import Run
+from .run import Run, say
 
 HOST_HELP = "[USER@]HOST, or with its address on each link: HOST=ADDRESS,..."
 
@@ -33,6 +36,22 @@ def name(word: str) -> str:
     return word
 
 
+def check(word: str) -> Check:
+    known = {str(each): each for each in Check if each.is_overridable}
+    if word not in known:
+        raise argparse.ArgumentTypeError(f"{word!r} is no check that can be overridden. The names "
+                                         f"are: {', '.join(sorted(known))}")
+    return known[word]
+
+
+def _checks_help(command: str) -> str:
+    """The completion for bash reads the names from these lines."""
+    return "\n".join(["names for --accept:", *(
+        textwrap.fill(f"{each!s:22}{each.refuses}", 79, initial_indent="  ",
+                      subsequent_indent=" " * 24)
+        for each in Check if each.is_overridable and command in each.commands)])
+
+
 class Options(argparse.Namespace):
     """Each argument is an attribute.  A command may change those below before it connects."""
 
@@ -42,8 +61,23 @@ class Options(argparse.Namespace):
     deadline = math.inf
     host_class = Host
     force = False
+    accepted: Collection[Check] = ()
     failover = False
     next_addresses: dict[int, str] = {}     # by the id; the machine may have only that one by now
+
+    def accepts(self, check: Check) -> bool:
+        return check.is_overridable and (self.force or check in self.accepted)
+
+    @contextmanager
+    def checking(self, check: Check) -> Iterator[None]:
+        """A failure of the block is a refusal, or a warning if the check is overridden."""
+        try:
+            yield
+        except Failure as error:
+            if not self.accepts(check):
+                raise Refusal(check, f"{error}\nNothing was changed. {offer(check)} accepts that."
+                              ) from None
+            say(f"Warning: {error}")
 
     def line(self, *words: str) -> str:
         """Returns another command for this user, ready for a shell."""
@@ -59,7 +93,8 @@ class Options(argparse.Namespace):
 
 
 class Commands:
-    def __init__(self, parser: argparse.ArgumentParser) -> None:
+    def __init__(self, parser: argparse.ArgumentParser, group_word: str = "") -> None:
+        self.group_word = group_word
         self.choices = parser.add_subparsers(required=True, metavar="COMMAND")
 
     def add(self, word: str, command: Callable[[Options, Run], str | int], text: str,
@@ -74,10 +109,14 @@ class Commands:
                             help="check everything, and only print the changes")
         parser.add_argument("-u", "--user", help="log in as this user, who may use sudo")
         if force is not None:
+            parser.epilog = _checks_help(self.group_word or word)
+            parser.formatter_class = argparse.RawDescriptionHelpFormatter
+            parser.add_argument("--accept", type=check, action="append", dest="accepted",
+                                default=[], metavar="NAME", help="override only this check")
             parser.add_argument("--force", action="store_true", help="go on in spite of a danger"
                                 + f", {force}" * bool(force))
         return parser
 
     def group(self, word: str, text: str) -> Commands:
         """Returns the place for commands of two words."""
-        return Commands(self.choices.add_parser(word, help=text))
+        return Commands(self.choices.add_parser(word, help=text), word)

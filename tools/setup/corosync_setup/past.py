@@ -8,10 +8,11 @@ erased.  Promises and ring numbers stay, because they only make the daemon caref
 """
 from __future__ import annotations
 
-from . import Failure
+from .common.checks import Check, Refusal, offer
 from .common.cib import CIB, Cib
 from .common.witness import NOTE_FILE
 from .host import Host, call_all
+from .options import Options
 from .run import Run, say
 from .settings import Settings
 
@@ -43,7 +44,7 @@ def harm(cib: Cib, names: set[str], ours: Cib | None, rival: Cib | None) -> str 
     return None
 
 
-def check(file: Settings, new: list[Host], members: list[Host], force: bool) -> None:
+def check(file: Settings, new: list[Host], members: list[Host], options: Options) -> None:
     """Refuses new hosts whose CIB would do harm in the cluster of this file."""
     hosts = [*new, *members]
     cibs = {host: Cib(*cib) for host, cib in zip(hosts, call_all(hosts, "past_cib")) if cib}
@@ -57,9 +58,10 @@ def check(file: Settings, new: list[Host], members: list[Host], force: bool) -> 
     faults = [f"{host.name} has a configuration of Pacemaker from earlier. {fault}"
               for host in new if host in cibs and (fault := harm(
                   cibs[host], names, newest(members), newest([h for h in new if h is not host])))]
-    if faults and not force:
-        raise Failure("\n".join([*faults, f"To set it aside, run there: {CIB_REMEDY}",
-                                 "Nothing was changed. --force keeps that configuration."]))
+    if faults and not options.accepts(Check.FOREIGN_CIB):
+        raise Refusal(Check.FOREIGN_CIB, "\n".join([
+            *faults, f"To set it aside, run there: {CIB_REMEDY}",
+            f"Nothing was changed. {offer(Check.FOREIGN_CIB)} keeps that configuration."]))
     for fault in faults:
         say(f"Warning: {fault}")
 

@@ -13,6 +13,7 @@ from typing import Any, Container, Iterable, Mapping, Sequence
 from . import Failure, fallback
 from .addresses import NUMERIC, Addresses, End
 from .common import probe
+from .common.checks import Check, Refusal
 from .common.edit import COMMENT, ONE_PER_LINE, Text
 from .common.remarks import Remarks
 from .fallback import WITNESS_NODES_MAX
@@ -137,7 +138,7 @@ class Settings:
         """The daemon runs with the invalid settings of Corosync 3, but no command adds one."""
         for text in self._invalid():
             if text not in known:
-                raise Failure(f"The daemon would warn: {text}")
+                raise Refusal(Check.INVALID_SETTING, f"The daemon would warn: {text}")
 
     def flat(self) -> dict[str, str]:
         return {**{key: value for key, value in self.keys.items() if not OWN_KEYS.fullmatch(key)},
@@ -199,7 +200,8 @@ class Settings:
 
     def list_check(self) -> None:
         if not self.has_list:
-            raise Failure(f"The cluster has no node list, and {self.place('totem.interface.0')} "
+            raise Refusal(Check.NO_NODE_LIST,
+                          f"The cluster has no node list, and {self.place('totem.interface.0')} "
                           "names only a network. First write a node list.")
 
     def has(self, node: Node) -> bool:

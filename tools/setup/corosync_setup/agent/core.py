@@ -20,6 +20,7 @@ from typing import Any, Callable, Iterator, Mapping
 
 from .. import Failure, Places
 from ..common import probe
+from ..common.checks import Check, Refusal
 from ..common.edit import COMMENT, Text
 from ..common.programs import command
 from ..common.protocol import SILENCE_S
@@ -112,7 +113,7 @@ class Agent:
             time.sleep(0.05)
         holders = re.findall(rf"FLOCK +\w+ +WRITE +(\d+) \w+:\w+:{os.fstat(directory).st_ino} ",
                              Path("/proc/locks").read_text())
-        raise Failure("Another corosync-setup is at work here"
+        raise Refusal(Check.CONCURRENT_COMMAND, "Another corosync-setup is at work here"
                       + "".join(f" as process {pid}" for pid in holders[:1])
                       + ", or two names mean this machine. If the machine of that command has "
                       f"failed, try again in {SILENCE_S} s.")
@@ -123,7 +124,8 @@ class Agent:
 
     def begin(self) -> dict[str, object]:
         if os.path.isdir("/etc/pve"):
-            raise Failure("This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
+            raise Refusal(Check.PROXMOX,
+                          "This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
                           "Use pvecm.")
         return self.enter()
 
@@ -163,7 +165,7 @@ class Agent:
             keys, said = self.check(named[0], **environment)
             return f"{keys}totem.keyfile (str) = {named[1]}\n", said
         if done.returncode != 0:
-            raise Failure("The daemon does not accept the configuration:\n"
+            raise Refusal(Check.INVALID_SETTING, "The daemon does not accept the configuration:\n"
                           + done.stderr.replace(f"{file.parent}/", "").strip())
         keys = re.sub(r"^\{.*", lambda line: json.dumps(_without_trial(json.loads(line[0]), file)),
                       done.stdout)

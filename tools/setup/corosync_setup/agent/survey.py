@@ -17,7 +17,6 @@ import sys
 import time
 import zlib
 from contextlib import suppress
-from pathlib import Path
 from threading import Lock, Thread
 from typing import Any, Callable
 

@@ -11,6 +11,7 @@ import tempfile
 from pathlib import Path
 
 from .. import Failure
+from ..common.checks import Check, Refusal
 from ..common.programs import command_within, must
 from ..common.sides import OURS, side_of
 from . import debs, obstacles
@@ -50,7 +51,8 @@ class Upgrader:
                 version := offered["corosync"][0]) != OURS:
             raise Failure("The directory needs one version of the packages for this machine.")
         if debs.is_newer(present["corosync"][0], version):
-            raise Failure(f"It has {present['corosync'][0]}, which is newer than {version}.")
+            raise Refusal(Check.DOWNGRADE,
+                          f"It has {present['corosync'][0]}, which is newer than {version}.")
         self.words = [*(f"--with-source={file}" for file in self.given.iterdir()), "install",
                       *(f"{name}={version}" for name in offered)]
         self._apt("--simulate")

@@ -12,6 +12,7 @@ from typing import Callable, Mapping
 from .. import Failure, network, options as kinds
 from ..cluster import Cluster, changes_show, equal_check, keys_read
 from ..common import probe
+from ..common.checks import Check, Refusal, refusing
 from ..common.edit import Text
 from ..host import Host
 from ..options import Commands, Options
@@ -52,7 +53,7 @@ def _warnings_check(cluster: Cluster, file: Settings) -> None:
     for report in file.remarks.reports:
         if report["kind"] != "error" and report not in cluster.own.remarks.reports:
             if report["kind"] == "warning" and re.search("^unknown |has no effect", report["text"]):
-                raise Failure(f"The daemon would warn: {report['text']}")
+                raise Refusal(Check.INVALID_SETTING, f"The daemon would warn: {report['text']}")
             say(f"{report['kind'].capitalize()}: {report['text']}")
 
 
@@ -65,7 +66,8 @@ def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str
         files.update({host: file.assigned({"totem.config_version": str(version)})
                       for host, file in files.items() if file.version < version})
     equal_check(list(files.values()))
-    names_check(cluster.own, files[cluster.local])
+    with refusing(Check.UNNAMED_NODE_EDIT):
+        names_check(cluster.own, files[cluster.local])
     _warnings_check(cluster, files[cluster.local])
     return files
 
@@ -78,11 +80,12 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
                 None if is_same_key else NEW_KEY)
     had_votes = file.has_provider and own.is_majority(plan.present.members)
     if had_votes and load.costs_quorum(plan.present):
-        raise Failure("With these votes, the running nodes would lose quorum.")
+        raise Refusal(Check.LOST_VOTES, "With these votes, the running nodes would lose quorum.")
     changes_show(run, own.text, file.text)
     plan.check(load)
     if len(keys) > 1 and not is_same_key:
-        raise Failure("The nodes would have different keys. Copy the new key file to all, or "
+        raise Refusal(Check.DIFFERENT_KEYS,
+                      "The nodes would have different keys. Copy the new key file to all, or "
                       "delete it on all.")
     waiting = {key for host in plan.members(plan.present).values() for key in pending(files[host])}
     if waiting:
@@ -193,7 +196,7 @@ def link_remove(options: Options, run: Run) -> str:
         raise Failure(f"{options.link} does not name one link. The links are: " + ", ".join(
             f"{link} ({name})" for link, name in cluster.own.nodes[0].addresses.items()) + ".")
     if any(set(node.addresses) == found for node in cluster.own.nodes):
-        raise Failure("The last link cannot be removed. Add another one first.")
+        raise Refusal(Check.LAST_LINK, "The last link cannot be removed. Add another one first.")
     link = found.pop()
     _apply(cluster, _files_make(cluster, lambda file: _link_changes(file, link, {})), run)
     return f"The cluster no longer has link {link}."

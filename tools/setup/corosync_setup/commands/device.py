@@ -7,12 +7,14 @@ it.  So both commands demand that the running nodes have quorum without the devi
 """
 from __future__ import annotations
 
+import argparse
 import re
 from typing import Callable
 
 from .. import Failure, network, options as kinds
 from ..cluster import Cluster, changes_show, equal_check, node_names, pair_note
 from ..common import probe
+from ..common.checks import Check, Refusal, offer
 from ..common.constants import QDEVICE
 from ..common.edit import Text
 from ..host import Host, call_all
@@ -75,17 +77,21 @@ def _algorithm(file: Settings, wanted: str | None) -> str:
     """Refuses a cluster that cannot have a device."""
     file.list_check()
     if len(file.nodes) < 2:
-        raise Failure("A single node has no use for a quorum device. Add another node first.")
+        raise Refusal(Check.DEVICE_SETTINGS,
+                      "A single node has no use for a quorum device. Add another node first.")
     if WITNESS in file.keys:
-        raise Failure("A quorum device excludes a witness. First run 'corosync-setup witness "
+        raise Refusal(Check.DEVICE_SETTINGS,
+                      "A quorum device excludes a witness. First run 'corosync-setup witness "
                       "remove'.")
     for key in EXCLUDED:
         if file.is_on(f"quorum.{key}"):
-            raise Failure(f"A quorum device excludes {key}. First run 'corosync-setup set "
+            raise Refusal(Check.DEVICE_SETTINGS,
+                          f"A quorum device excludes {key}. First run 'corosync-setup set "
                           f"quorum.{key}=', and 'corosync-setup restart'.")
     if (file.keys.get("quorum.provider") != "corosync_votequorum"
             or "totem.cluster_name" not in file.keys or set(file.votes.values()) != {1}):
-        raise Failure("A quorum device needs a cluster_name, the provider corosync_votequorum, "
+        raise Refusal(Check.DEVICE_SETTINGS,
+                      "A quorum device needs a cluster_name, the provider corosync_votequorum, "
                       "and one vote for each node.")
     return wanted or ("lms" if len(file.nodes) % 2 else "ffsplit")
 
@@ -117,7 +123,8 @@ def _certify(cluster: Cluster, qnetd: Qnetd, authority: str, run: Run) -> None:
     hosts, name = list(cluster.files), cluster.own.keys["totem.cluster_name"]
     # NSS puts such a name in quotes before it compares it with that of the cluster.
     if sign := re.search(r'[,=+<>#;"\\]|  ', name):
-        raise Failure(f"corosync-qnetd accepts no cluster name with {sign[0]!r}. {RENAME}")
+        raise Refusal(Check.DEVICE_SETTINGS,
+                      f"corosync-qnetd accepts no cluster name with {sign[0]!r}. {RENAME}")
     good = [host for host in qdevice.having(hosts, "certified")
             if cluster.files[host].has_device and qdevice.trusts(host, authority)]
     if not good:
@@ -135,7 +142,8 @@ def _qnetd_use(cluster: Cluster, qnetd: Qnetd, address: str, run: Run) -> dict[s
     port, authority, clients = qnetd.service(name)
     others = [client for client in clients if not _is_node(cluster, client)]
     if others and not cluster.own.has_device:
-        raise Failure(f"{qnetd.name} serves another cluster with the name {name!r}, at "
+        raise Refusal(Check.DEVICE_SETTINGS,
+                      f"{qnetd.name} serves another cluster with the name {name!r}, at "
                       f"{', '.join(others)}, and would take both for one. {RENAME}")
     say(f"Step: check that the nodes reach {qnetd.name}.")
     qdevice.port_check(list(cluster.files), address, port)
@@ -165,7 +173,8 @@ def add(options: Options, run: Run) -> str:
     present, times = plan.present, _times(plan.present)
     load = Load({number: _with(file, net, times) for number, file in cluster.numbered().items()})
     if _missing(cluster, running) and load.costs_quorum(present):
-        raise Failure("The cluster would have no quorum until the device votes. First start "
+        raise Refusal(Check.LOST_VOTES,
+                      "The cluster would have no quorum until the device votes. First start "
                       f"{_missing(cluster, running)}, or use 'corosync-setup remove'.")
     plan.check(load)
     if times and not cluster.own.has_device:
@@ -192,14 +201,16 @@ def remove(options: Options, run: Run) -> str:
     missing = _missing(cluster, running)
     load = Load(_files(cluster, lambda file: _without(file, two_node)), loss=missing
                 and f"Without the device, the cluster would lose quorum. First start {missing}.")
-    load.allows_minority = options.force or load.file.is_majority(cluster.hosts)
+    load.minority, load.allows_minority = Check.MINORITY, load.file.is_majority(cluster.hosts)
     absent = [node.id for node in cluster.absent]
     has_rival = any(old.has_device and old.is_majority(absent)
                     for old in [*plan.in_use.values(), *cluster.files.values()])
-    if has_rival and not options.force:
-        raise Failure(f"With the old file and the device, {node_names(cluster.absent)} could have "
-                      "a second quorum. Start the missing machines first. Use --force only if "
-                      "they or corosync-qnetd stay off until 'corosync-setup sync' can reach them.")
+    if has_rival and not options.accepts(Check.SECOND_QUORUM):
+        raise Refusal(Check.SECOND_QUORUM,
+                      f"With the old file and the device, {node_names(cluster.absent)} could have "
+                      "a second quorum. Start the missing machines first. Use "
+                      f"{offer(Check.SECOND_QUORUM)} only if they or corosync-qnetd "
+                      "stay off until 'corosync-setup sync' can reach them.")
     plan.check(load)
     if is_pair:
         pair_note(load.file)
@@ -223,6 +234,8 @@ def commands_add(commands: Commands) -> None:
     more.add_argument("host", type=kinds.host, metavar="HOST", help="[USER@]HOST[=ADDRESS]")
     more.add_argument("--algorithm", choices=("ffsplit", "lms"),
                       help="by default ffsplit for an even number of nodes, and otherwise lms")
+    # --accept would make this abbreviation ambiguous.
+    more.add_argument("--a", dest="algorithm", choices=("ffsplit", "lms"), help=argparse.SUPPRESS)
     less = group.add("remove", remove, "do without the device", "or if missing nodes forbid it")
     less.add_argument("--two-node", action="store_true",
                       help="one of two nodes keeps quorum alone; this needs fencing")

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from .. import Failure, past
 from ..cluster import Cluster, node_names
+from ..common.checks import Check, Refusal, offer
 from ..host import Host
 from ..options import Options
 from ..run import Run, names, reason
@@ -28,13 +29,16 @@ def _files(cluster: Cluster, run: Run) -> list[Settings]:
     files = [file for host in hosts.values() if (file := last_file(cluster, host))
              and len(file.nodes) == len(own.nodes) and all(map(own.has, file.nodes))]
     if others := [host for host in hosts.values() if all(host is not f.host for f in files)]:
-        raise Failure(f"The node list of this machine is not that of {names(others)}. Run "
+        raise Refusal(Check.OTHER_CLUSTER,
+                      f"The node list of this machine is not that of {names(others)}. Run "
                       "'corosync-setup sync' or 'remove' on a member first. To clear only this "
                       f"machine, run: {past.BY_HAND}")
     if absent := node_names(cluster.absent):
-        if not cluster.options.force:
-            raise Failure(f"{absent} would keep the cluster's configuration, and could start its "
-                          "resources. Start the missing machines, or use --force.")
+        if not cluster.options.accepts(Check.PARTIAL_DISSOLVE):
+            raise Refusal(Check.PARTIAL_DISSOLVE,
+                          f"{absent} would keep the cluster's configuration, and could start its "
+                          "resources. Start the missing machines, or use "
+                          f"{offer(Check.PARTIAL_DISSOLVE)}.")
         run.advice.append(f"Run on {absent}: {past.BY_HAND}")
     # The command can be repeated as long as this machine has its file.
     return sorted(files, key=lambda file: file.host is cluster.local)

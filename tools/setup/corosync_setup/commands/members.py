@@ -14,8 +14,10 @@ from contextlib import nullcontext
 from itertools import count
 
 from .. import Failure, ids, network, options as kinds, past, uidgid
-from ..cluster import Cluster, changes_show, equal_check, keys_read, node_names, pair_note
+from ..cluster import (NO_QUORUM, Cluster, changes_show, equal_check, keys_read, node_names,
+                       pair_note)
 from ..common import probe
+from ..common.checks import Check, Refusal, offer
 from ..host import Host, Unreachable, call_all
 from ..options import HOST_HELP, Commands, Options
 from ..picture import rules_of
@@ -63,7 +65,8 @@ def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:
         if not file.difference(wanted):
             return False
         if not file.is_example:
-            raise Failure(f"{host.name} has the configuration of a cluster already "
+            raise Refusal(Check.OTHER_CLUSTER,
+                          f"{host.name} has the configuration of a cluster already "
                           f"({file.keys.get('totem.cluster_name', 'without a name')}). {advice}\n"
                           "If that configuration is no longer needed, stop corosync there and "
                           "delete corosync.conf.")
@@ -106,9 +109,10 @@ def init(options: Options, run: Run) -> str:
     fresh = [host for host in hosts if _is_fresh(host, file, GROW)]
     keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
     if len(keys) > 1:
-        raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
+        raise Refusal(Check.DIFFERENT_KEYS,
+                      "The hosts have different keys. Run 'corosync-setup sync'.")
     if fresh:
-        past.check(file, fresh, [host for host in hosts if host not in fresh], options.force)
+        past.check(file, fresh, [host for host in hosts if host not in fresh], options)
     files = {number: Settings(host, file.text) for number, host in enumerate(hosts, 1)}
     cluster = Cluster(options, file)
     cluster.hosts = {number: each.host for number, each in files.items() if each.host not in fresh}
@@ -219,13 +223,14 @@ def add(options: Options, run: Run) -> str:
                 loss=qdevice.loss_text(plan.present))
     file = load.file
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
-    past.check(file, [host] * (not host.pacemaker), others, options.force)
+    past.check(file, [host] * (not host.pacemaker), others, options)
     keys = set(keys_read(load.files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
-        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
+        raise Refusal(Check.DIFFERENT_KEYS,
+                      "The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     qdevice.newcomer_check(file, host, plan.present)
     if load.loss and load.costs_quorum(plan.present):
-        raise Failure(load.loss)
+        raise Refusal(Check.LOST_VOTES, load.loss)
     own = Settings(host, network.text_for(file, host, node))
     files = {**load.files, node.id: own}
     join = FirstJoin(files, [node.id], fresh)
@@ -285,7 +290,7 @@ def _leaver(cluster: Cluster, name: str) -> Node:
     if not node:
         raise Failure(f"The node list has no node {name!r}.")
     if cluster.own.nodes == [node]:
-        raise Failure("The last node cannot be removed. To end the cluster, run: "
+        raise Refusal(Check.LAST_NODE, "The last node cannot be removed. To end the cluster, run: "
                       + cluster.options.line("remove", "--dissolve"))
     return node
 
@@ -298,9 +303,10 @@ def _leaver_reach(cluster: Cluster, node: Node, run: Run) -> list[Settings]:
     try:
         host = cluster.reach(node)
     except Unreachable as error:
-        if is_member() and not cluster.options.force:
-            raise Failure(f"{error}\n{node.names[0]} is still a member. --force removes it without "
-                          "a look at what runs there.") from None
+        check = Check.UNCHECKED_MEMBER
+        if is_member() and not cluster.options.accepts(check):
+            raise Refusal(check, f"{error}\n{node.names[0]} is still a member. {offer(check)} "
+                          "removes it without a look at what runs there.") from None
         say(f"Note: {error}")
         run.advice.append(f"{node.names[0]} keeps the cluster's configuration, with any fence "
                           f"devices. If it returns, run there: {past.BY_HAND}")
@@ -326,19 +332,24 @@ def remove(options: Options, run: Run) -> str:
     cluster.connect(but=node)
     last_files = _leaver_reach(cluster, node, run)
     leavers = [file.host for file in last_files]
-    running, hosts = cluster.running(needs_quorum=not options.force), list(cluster.files)
+    running, hosts = cluster.running(needs_quorum=False), list(cluster.files)
+    is_quorate = cluster.partition()[1]
+    if not is_quorate and not options.accepts(Check.INQUORATE_REMOVAL):
+        raise Refusal(Check.INQUORATE_REMOVAL, f"{NO_QUORUM} If the node is off for good, use "
+                      f"{offer(Check.INQUORATE_REMOVAL)}.")
     files = _changed(cluster, node, False, options.two_node, run)
     file = next(iter(files.values()))
     _two_nodes_check(file, options)
     keeps_device = cluster.own.has_device and not file.has_device and not leavers
-    if keeps_device and not options.force:
-        raise Failure(f"The last node does without the device, so {node.names[0]} would get its "
-                      "vote and a second quorum if it returned with its old file. Use --force if "
-                      "that cannot happen.")
+    if keeps_device and not options.accepts(Check.SECOND_QUORUM):
+        raise Refusal(Check.SECOND_QUORUM,
+                      f"The last node does without the device, so {node.names[0]} would get its "
+                      "vote and a second quorum if it returned with its old file. Use "
+                      f"{offer(Check.SECOND_QUORUM)} if that cannot happen.")
     stopped = node_names([other for other in file.nodes if other.id not in running])
     leave = FinalLeave({node.id: host for host in leavers}, unreached=[node.id] * (not leavers))
     plan = Plan(cluster, run, leave.hosts)
-    load = Load(files, allows_minority=options.force, leavers=[node.id],
+    load = Load(files, minority=Check.MINORITY, leavers=[node.id],
                 loss=qdevice.loss_text(plan.present) or stopped and f"Without {node.names[0]}, the "
                 f"running nodes would be no majority. Start {stopped} first.")
     rotation = Load(files, NEW_KEY)

@@ -5,11 +5,12 @@ from __future__ import annotations
 
 from .. import Failure
 from ..cluster import Cluster
+from ..common.checks import Check, Refusal, offer
 from ..options import Commands, Options
 from ..run import Run, names, say
 from ..steps.join import Join
 from ..steps.leave import Leave
-from ..steps.plan import Plan, forcible
+from ..steps.plan import Plan
 from ..steps.restart import Restart
 
 
@@ -21,12 +22,15 @@ def stop(options: Options, run: Run) -> str:
     ends_all = plan.present.has_quorum and not staying
     steps = [Leave({number: host}, is_judged=not ends_all) for number, host in chosen.items()]
     plan.check(*steps)
-    if ends_all and not options.force:
-        raise Failure("This would stop the whole cluster, with all its resources. Nothing was "
-                      "changed. --force does that.")
-    with forcible(True):
+    if ends_all and not options.accepts(Check.WHOLE_CLUSTER):
+        raise Refusal(Check.WHOLE_CLUSTER,
+                      "This would stop the whole cluster, with all its resources. Nothing was "
+                      f"changed. {offer(Check.WHOLE_CLUSTER)} does that.")
+    try:
         for number, host in chosen.items():
             Restart(plan, number, host).names_check(plan)
+    except Failure as error:
+        say(f"Warning: {error}")
     cluster.members_note(run)
     # All Pacemakers stop together, so that no resource moves twice.
     Leave(chosen).prepare(plan)

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from .. import Failure, ids, network, uidgid
 from ..cluster import Cluster, changes_show, keys_read, node_names
+from ..common.checks import Check, Refusal
 from ..host import Host, Unreachable
 from ..options import Commands, Options
 from ..run import Run, names, say
@@ -70,7 +71,7 @@ def _source(cluster: Cluster) -> Settings:
         doubt = f"The key of {names(newer)} is newer than that of {source.host.name}."
     else:
         return source
-    raise Failure(f"{doubt} Name the node whose files are right: "
+    raise Refusal(Check.UNCLEAR_SOURCE, f"{doubt} Name the node whose files are right: "
                   + cluster.options.line("sync", "--from", "NODE"))
 
 
@@ -116,7 +117,7 @@ def sync(options: Options, run: Run) -> str:
     plan = Plan(cluster, run)
     first = next(number for number, host in cluster.hosts.items() if host is source.host)
     load = Load({first: source, **files}, plan.present.machines[first].key,
-                allows_minority=options.force, merges=True, mode=source.host.mode)
+                minority=Check.MINORITY, merges=True, mode=source.host.mode)
     plan.check(load)
     inside = plan.members(plan.present).values()
     # A Pacemaker that was outside would bring the removed nodes back, and have them fenced.

@@ -10,6 +10,7 @@ import argparse
 
 from .. import Failure, witness_advice, witness_kinds
 from ..cluster import Cluster, changes_show, equal_check, node_names, pair_note
+from ..common.checks import Check, Refusal
 from ..common.waiting import until
 from ..common.witness import leftover
 from ..host import Host, Unreachable, call_all
@@ -145,7 +146,8 @@ def _create(files: Files, path: str, run: Run) -> str:
     except Unreachable:
         raise
     except Failure as error:
-        raise Failure(f"{error}\n{path} must be the same storage on all nodes, without a cache "
+        raise Refusal(Check.WITNESS_STORAGE,
+                      f"{error}\n{path} must be the same storage on all nodes, without a cache "
                       "of their own.") from None
     return id_
 
@@ -221,10 +223,11 @@ def _tuning(cluster: Cluster) -> dict[str, str | None]:
 
 def _suitability_check(cluster: Cluster) -> None:
     if obstacle := cluster.own.witness_obstacle():
-        raise Failure(obstacle)
+        raise Refusal(Check.WITNESS_SETTINGS, obstacle)
     running = cluster.running(needs_quorum=True)
     if missing := [node for node in cluster.own.nodes if node.id not in running]:
-        raise Failure(f"A witness is tested from all nodes. Start {node_names(missing)} first.")
+        raise Refusal(Check.WITNESS_SETTINGS,
+                      f"A witness is tested from all nodes. Start {node_names(missing)} first.")
 
 
 def _works(files: Files, path: str) -> bool:
@@ -315,7 +318,8 @@ def _remove(options: Options, run: Run) -> str:
     if options.two_node and len(own.nodes) != 2:
         raise Failure(f"--two-node does not suit a cluster of {len(own.nodes)} nodes.")
     if not own.is_majority(running):
-        raise Failure("Only more than half of the nodes can give up a witness. Start "
+        raise Refusal(Check.MINORITY_CHANGE,
+                      "Only more than half of the nodes can give up a witness. Start "
                       f"{node_names([node for node in own.nodes if node.id not in running])} "
                       "first. If one is gone for good, run 'corosync-setup remove --force NODE'.")
     new = _without(files, present, options.two_node)

@@ -4,6 +4,7 @@
 
     protocol   the lines between the two
     questions  the table of the survey's questions
+    checks     the table of the checks that can refuse a command
     constants  names that both use, with sides for switch, and witness
     programs   running a program
     waiting    waiting for a condition

@@ -8,6 +8,7 @@ from typing import Any
 from xml.etree import ElementTree
 
 from .. import Failure
+from ..common.checks import Check, Refusal
 from ..common.cib import forgetting, xml_read
 from ..common.fencing import TRUE
 from ..common.waiting import until
@@ -124,7 +125,7 @@ def vacate(run: Run, hosts: list[Host]) -> None:
     """Stops Pacemaker, so that the resources move to other nodes."""
     for host in running(hosts):
         if left := host.call("pacemaker_unmanaged"):
-            raise Failure(host.call("pacemaker_blocked")
+            raise Refusal(Check.UNMANAGED_RESOURCE, host.call("pacemaker_blocked")
                           or f"{second_copy(left, host.name)} End the maintenance first.")
     stop(run, running(hosts))
 

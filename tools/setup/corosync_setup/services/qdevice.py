@@ -11,6 +11,7 @@ from base64 import b64decode
 from typing import Collection, Container
 
 from .. import Failure
+from ..common.checks import Check, Refusal
 from ..common.constants import AUTHORITY, QDEVICE
 from ..common.waiting import until
 from ..host import Host, call_all
@@ -28,7 +29,8 @@ def having(hosts: list[Host], fact: str, value: bool = True) -> list[Host]:
 
 def installed_check(hosts: list[Host]) -> None:
     if lacking := having(hosts, "installed", False):
-        raise Failure(f"Install the package {QDEVICE} on {names(lacking)} first.")
+        raise Refusal(Check.DEVICE_PACKAGE,
+                      f"Install the package {QDEVICE} on {names(lacking)} first.")
 
 
 def port_check(hosts: list[Host], address: str, port: str) -> None:
@@ -36,7 +38,8 @@ def port_check(hosts: list[Host], address: str, port: str) -> None:
     faults = [f"{host.name} does not reach {address} on TCP port {port}: {error}."
               for host, error in zip(hosts, errors) if error]
     if faults:
-        raise Failure("\n".join([*faults, "Check corosync-qnetd, the firewalls and the routes."]))
+        raise Refusal(Check.DEVICE_PORT,
+                      "\n".join([*faults, "Check corosync-qnetd, the firewalls and the routes."]))
 
 
 def certificate_make(run: Run, host: Host, qnetd: Qnetd, authority: str, cluster: str) -> None:

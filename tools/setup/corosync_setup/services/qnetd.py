@@ -8,6 +8,7 @@ import shlex
 import subprocess
 
 from .. import Failure
+from ..common.checks import Check, Refusal
 from ..common.constants import AUTHORITY
 from ..host import PATIENCE_S, Host, Unreachable, as_root
 from ..run import Run
@@ -55,7 +56,8 @@ class Qnetd(Host):
     def prepare(self, run: Run) -> bool:
         """Returns whether the daemon runs, which it may not in a dry run."""
         if "active" not in self.facts:
-            raise Failure(f"Install the package corosync-qnetd on {self.name} first.")
+            raise Refusal(Check.DEVICE_PACKAGE,
+                          f"Install the package corosync-qnetd on {self.name} first.")
         runs = self.facts["active"] == "active"
         for is_done, text, script in (
                 (runs or "database" in self.facts, "make a certificate authority", DATABASE_MAKE),

@@ -6,6 +6,7 @@ from __future__ import annotations
 import shlex
 from typing import Any, Collection, Iterable, Mapping
 
+from ..common.checks import Check
 from ..common.constants import REPLICA_TOOL
 from ..judge import Danger
 
@@ -31,9 +32,9 @@ class Group:
     def _line(self, word: str) -> str:
         return shlex.join([REPLICA_TOOL, word, self.name])
 
-    def _danger(self, kind: str, text: str, is_mild: bool = False) -> Danger:
+    def _danger(self, kind: str, text: str, check: Check | None) -> Danger:
         return Danger(f"replica {kind} {self.name}", f"The replica group {self.name} {text}",
-                      is_mild)
+                      check)
 
     def nodes_in(self, state: str) -> set[int]:
         return {each["node"] for each in self.replicas if each["state"] == state}
@@ -47,7 +48,8 @@ class Group:
     def state_loss(self) -> Danger:
         return self._danger("state", "would lose its state, which is only in the memory of "
                             "programs that stop with corosync. Start a replica on another node "
-                            f"first, or save the state for a restore: {self._line('backup')} FILE")
+                            f"first, or save the state for a restore: {self._line('backup')} FILE",
+                            Check.REPLICA_STATE)
 
     def leave_danger(self, leaving: Collection[int], is_removal: bool) -> Danger | None:
         if not self.ready:
@@ -67,26 +69,29 @@ class Group:
         loss = (f"would lose its majority without {self._listed(gone)}: it needs {self.majority} "
                 f"{unit}, and would have {len(left)}.")
         if len(gone) > 1:
-            return self._danger("majority", f"{loss} Stop fewer nodes at a time.")
+            return self._danger("majority", f"{loss} Stop fewer nodes at a time.",
+                                Check.REPLICA_MAJORITY)
         if len(self.ready) < self.expected and self.majority < self.expected:
             return self._danger("majority", f"{loss} First start or repair the other replicas, "
-                                f"and run: {self._line('wait')} --all")
+                                f"and run: {self._line('wait')} --all", Check.REPLICA_MAJORITY)
         is_pair = len(set(self.voters)) <= 2
         if is_pair and not is_removal:
             return self._danger("pause", f"pauses until {self._listed(gone)} is back, because it "
                                 "has no majority without that node." + (
                                     " It has no data directories, so do not kill the program there."
-                                    * (not self.report["durable"])), is_mild=True)
+                                    * (not self.report["durable"])), check=None)
         if len(self.names) == 2 and (self.by_nodes or self.expected == 2) and left:
             return self._danger("majority", f"{loss} Stop its program on {self._listed(gone)}, and "
                                 "repeat this command. The other replica has all acknowledged "
-                                f"commands. If it then waits, run: {self._line('restart')}")
+                                f"commands. If it then waits, run: {self._line('restart')}",
+                                Check.REPLICA_MAJORITY)
         return self._danger("majority", f"{loss} First start a replica on another node, wait "
-                            f"until it is ready, and stop one on {self._listed(gone)}.")
+                            f"until it is ready, and stop one on {self._listed(gone)}.",
+                            Check.REPLICA_MAJORITY)
 
     def _unchecked(self) -> Danger:
         return self._danger("unchecked", "has replicas that do not answer, so its majority was "
-                            "not checked.", is_mild=True)
+                            "not checked.", check=None)
 
     def _outage_warning(self, leaving: Collection[int], is_removal: bool) -> Danger | None:
         if not self.expected and self.nodes_in("UNKNOWN").intersection(leaving):
@@ -94,7 +99,7 @@ class Group:
         if self.expected and is_removal:
             return self._danger("outage", "has no majority. If it still waits after the removal, "
                                 f"start it on all its nodes, and run: {self._line('restart')}",
-                                is_mild=True)
+                                check=None)
         return None
 
     def has_lost_state(self, before: Group) -> bool:

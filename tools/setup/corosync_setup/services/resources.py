@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from typing import Callable, Collection, Iterator
 
+from ..common.checks import Check, offer
 from ..common.crm_mon import CLEANUP, Resource, Status, listed
 from ..judge import Danger
 
@@ -28,24 +29,27 @@ class Resources(Status):
                 yield Danger(f"unfenced {node}", f"Pacemaker has not fenced {node} yet, or is "
                              "still starting. If resources run there, it could start a second copy "
                              "after the removal. Wait until crm_mon no longer shows the node as "
-                             "UNCLEAN. If the machine is off, use --force.")
+                             f"UNCLEAN. If the machine is off, use {offer(Check.UNFENCED)}.",
+                             Check.UNFENCED)
             is_managed_elsewhere = node in self.maintained and not self.in_maintenance
             if kind == "restart" and is_managed_elsewhere:
                 remedy = "End the maintenance of that node first."
             elif kind == "remove" and node not in self.online:
                 remedy = ("First start Pacemaker there, and end the maintenance. If the machine is "
-                          "off, use --force.")
+                          f"off, use {offer(Check.SECOND_COPY)}.")
             else:
                 continue
             if left := self.unmanaged(node):
-                yield Danger(f"second copy {node}", f"{second_copy(left, node)} {remedy}")
+                yield Danger(f"second copy {node}", f"{second_copy(left, node)} {remedy}",
+                             Check.SECOND_COPY)
 
     def leave_dangers(self, numbers: Collection[int]) -> Iterator[Danger]:
         leaving = self.names_of(numbers)
         for node in sorted(leaving):
             if obstacle := self.stop_obstacle(node):
-                yield Danger(f"failed stop {node}", obstacle)
-            yield from (Danger("failed stop", text, True) for text in self.stop_suspects(node))
+                yield Danger(f"failed stop {node}", obstacle, Check.BLOCKED_STOP)
+            yield from (Danger("failed stop", text,
+                               check=None) for text in self.stop_suspects(node))
         for name, resource in self.all.items():
             others = self.online - self.standby - leaving - resource.banned
             must_move = bool(resource.running) and leaving.issuperset(resource.running)
@@ -53,7 +57,7 @@ class Resources(Status):
             if failed and not must_move and not leaving.isdisjoint(resource.running):
                 yield Danger(f"failed instance {name}", f"The resource {name} has failed on "
                              f"{listed(failed)}, so its other instances may not start again "
-                             f"either. {CLEANUP}{name}", is_mild=True)
+                             f"either. {CLEANUP}{name}", check=None)
 
     def forecast_dangers(self, after: Resources, ideal: Callable[[], Resources],
                          leaving: set[str]) -> Iterator[Danger]:
@@ -67,7 +71,8 @@ class Resources(Status):
                 unmanaged = sorted({each for each, _ in self._unmanaged})
                 yield Danger(f"blocked stop {name}", f"Pacemaker could not stop on "
                              f"{listed(stuck)}, because {name} has to wait for another resource."
-                             + f" End the maintenance of {', '.join(unmanaged)}." * bool(unmanaged))
+                             + f" End the maintenance of {', '.join(unmanaged)}." * bool(unmanaged),
+                             Check.BLOCKED_STOP)
             # judge.py reports a cluster that has no node for any resource.
             elif old.is_fence_device or self.online - leaving <= self.standby:
                 continue
@@ -88,7 +93,7 @@ class Resources(Status):
             needs_start = kind == "restart" or leaving.issuperset(resource.running)
             if waiting and is_affected and needs_start and not resource.is_fence_device:
                 yield Danger(f"no start {name}", f"The resource {name} would stop, and might not "
-                             f"start again. {_pending_advice(waiting)}")
+                             f"start again. {_pending_advice(waiting)}", Check.PENDING_NODE)
 
     def _stop_danger(self, name: str, new: Resource, ideal: Resource, leaving: set[str]) -> Danger:
         """Constraints are deliberate and lasting, so a stop that they cause is only a warning.
@@ -105,14 +110,15 @@ class Resources(Status):
         if not (ideal.promoted if is_demotion else ideal.running):
             reason = ("its constraints allow no other node" if others
                       else f"it is banned from {listed(banned)}")
-            return Danger(f"only instance {name}", f"{text}, because {reason}.", is_mild=True)
+            return Danger(f"only instance {name}", f"{text}, because {reason}.", check=None)
         # An agent sets the promotion score only once its instance runs.
         started = set(new.running) - set(old.running) - banned
         if started and old.configured == 1:
             return Danger(f"only instance {name}", f"{text}, until its new instance on "
-                          f"{listed(started)} has a promotion score.", is_mild=True)
+                          f"{listed(started)} has a promotion score.", check=None)
         return Danger(f"last instance {name}",
-                      text + self._obstacle(name, others, leaving, is_demotion))
+                      text + self._obstacle(name, others, leaving, is_demotion),
+                      Check.LAST_INSTANCE)
 
     def _obstacle(self, name: str, others: set[str], leaving: set[str], is_demotion: bool) -> str:
         """Ends the sentence of a refusal with its likely cause.  This decides nothing."""

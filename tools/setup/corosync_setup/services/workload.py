@@ -7,7 +7,7 @@ import functools
 import time
 from typing import Any, Callable, Collection, Mapping, NamedTuple
 
-from .. import Failure
+from ..common.checks import Check, Refusal
 from ..host import Host, call_all
 from ..judge import Danger
 from ..run import Run, say
@@ -52,7 +52,8 @@ def _await(what: str, look: Callable[[], Delay]) -> None:
     while (delay := look()).faults:
         now = time.monotonic()
         if spent.setdefault(delay.patience_s, 0) > delay.patience_s:
-            raise Failure("\n".join([f"{what} in {now - began:.0f} s.", *delay.faults]))
+            raise Refusal(Check.RECOVERY,
+                          "\n".join([f"{what} in {now - began:.0f} s.", *delay.faults]))
         if now - told_at > QUIET_S and delay.faults != told:
             told, told_at = delay.faults, now
             say(f"Note: Still waiting. {' '.join(delay.faults)}")
@@ -87,7 +88,7 @@ class Workload:
             errors = [each[f"{key} error"] for each in answers if f"{key} error" in each]
             if errors and not is_known:
                 self.unchecked.append(Danger(
-                    f"unchecked {key}", f"{what} were not checked: {errors[0]}", is_mild=True))
+                    f"unchecked {key}", f"{what} were not checked: {errors[0]}", check=None))
 
     def _scheduler_dangers(self, now: Resources, leaving: Collection[int]) -> list[Danger]:
         names = now.online & now.names_of(leaving)
@@ -109,7 +110,8 @@ class Workload:
             has_services = any(names.intersection(each.running) for each in now.all.values()
                                if not each.is_fence_device)
             return [Danger("unchecked placement", "It was not checked where the resources would "
-                           f"run: {error}", is_mild=not has_services)]
+                           f"run: {error}",
+                           Check.UNCHECKED_PLACEMENT if has_services else None)]
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
         """Returns the new dangers if these nodes are away at the same time."""

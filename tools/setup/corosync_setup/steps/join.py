@@ -8,6 +8,7 @@ from typing import Collection, Mapping
 
 from .. import Failure, fallback_names, host_names
 from ..cluster import equal_check
+from ..common.checks import Check, Refusal, refusing
 from ..common.constants import QDEVICE
 from ..common.fencing import DISK_UNKNOWN
 from ..common.waiting import until
@@ -19,7 +20,7 @@ from ..run import names, say
 from ..services import pacemaker, qdevice
 from ..settings import WITNESS, Settings
 from ..witness_state import Content
-from .plan import Plan, Step, forcible
+from .plan import Plan, Step
 
 STOP_ALL = ("Run 'systemctl stop pacemaker' on all nodes that have it, and then 'systemctl stop "
             "corosync' on all.")
@@ -47,7 +48,7 @@ def renaming_check(plan: Plan, loaded: Settings, file: Settings) -> None:
     is_managed = any(host.pacemaker for host in plan.members(plan.present).values())
     known = {node.id: node.names[0] for node in loaded.nodes if "name" in node.keys}
     renamed = [node for node in file.nodes if known.get(node.id) not in (None, node.names[0])]
-    with forcible(plan.force):
+    with plan.options.checking(Check.RENAMED_NODE):
         if renamed and is_managed:
             raise Failure(f"The file renames {known[renamed[0].id]} to {renamed[0].names[0]}, "
                           "which would block Pacemaker. Restore the name. To change it, remove "
@@ -84,7 +85,7 @@ class Join(Step):
                 if number not in self.starting}
 
     def _not_loaded(self, plan: Plan, peer: int, key: str | None) -> None:
-        with forcible(plan.force):
+        with plan.options.checking(Check.NOT_LOADED):
             if key:
                 raise Failure(f"{plan.hosts[peer].name} does not use its new {key} yet, so a node "
                               "that starts with it could not join. First run: "
@@ -100,7 +101,8 @@ class Join(Step):
         equal_check([self.files[peer], file])
         renaming_check(plan, loaded, file)
         for key in (key for key in pending if pending[key] == "together"):
-            raise Failure(f"With its new {key}, {file.host.name} could not join the others. "
+            raise Refusal(Check.FULL_STOP,
+                          f"With its new {key}, {file.host.name} could not join the others. "
                           f"{STOP_ALL} Then start the services.")
         self._not_loaded(plan, peer, _unloaded(file, loaded, (number, peer)) if has_copy else
                          next((found[0] for found in fallback_names.unloaded(pending)), None))
@@ -111,7 +113,8 @@ class Join(Step):
         known = [number for number in plan.members(plan.present)
                  if not found[number].has_unloaded_key()]
         if len({found[number].secret() for number in [*known, *self.starting]} - {None}) > 1:
-            raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
+            raise Refusal(Check.DIFFERENT_KEYS,
+                          "The nodes do not all have the same key file. Run 'corosync-setup sync'.")
         if peers and not known:
             self._not_loaded(plan, min(peers), "key")
 
@@ -138,7 +141,7 @@ class Join(Step):
     def check(self, plan: Plan, before: Picture) -> None:
         joining = [number for number in self.hosts if number not in before.members]
         for number in set(joining) - self.starting.keys():
-            with forcible(plan.force):
+            with plan.options.checking(Check.OUTDATED_DAEMON):
                 if plan.cluster.found[number].pending():
                     name = self.hosts[number].name
                     raise Failure(f"{name} runs outside the cluster, with other settings than "
@@ -151,9 +154,9 @@ class Join(Step):
             self._key_check(plan)
         call_all([host for number, host in self.starting.items()
                   if plan.cluster.found[number].is_invalid()], "restart_check")
-        with forcible(plan.force):
+        with plan.options.checking(Check.HOST_NAMES):
             self.names_check(plan)
-        with forcible(plan.force):
+        with plan.options.checking(Check.PATHS):
             self._paths_check(plan)
         if self.file.has_witness and not before.has_quorum:
             with suppress(Failure):
@@ -166,10 +169,10 @@ class Join(Step):
         for number, host in self.starting.items():
             if before.machines[number].disk_s == DISK_UNKNOWN:
                 found.append(Danger("start without sbd disk", f"{host.name} cannot read the disk "
-                                    "of sbd, so sbd would not start."))
+                                    "of sbd, so sbd would not start.", Check.SBD_DISK))
             if plan.cluster.found[number].text("file") != host.text:
                 found.append(Danger("edited", f"corosync.conf on {host.name} has changed since "
-                                    "the command checked it."))
+                                    "the command checked it.", Check.EDITED_FILE))
         return found
 
     def _may_fence_slowest(self, before: Picture) -> bool:
@@ -259,18 +262,20 @@ class FirstJoin(Step):
 
     def check(self, plan: Plan, before: Picture) -> None:
         if managers := pacemaker.running(self.fresh):
-            raise Failure(f"Pacemaker runs on {names(managers)}, and would lose corosync. Start it "
+            raise Refusal(Check.RUNNING_PACEMAKER,
+                          f"Pacemaker runs on {names(managers)}, and would lose corosync. Start it "
                           "again after this command, but first run there: systemctl stop pacemaker")
         who = ("the hosts" if len(self.hosts) == len(self.files)
                else f"{self.file.host.name} and the other nodes")
         say(f"Step: check that {who} reach each other.")
         members = plan.members(plan.present).keys() - self.hosts.keys()
-        with forcible(plan.force):
+        with plan.options.checking(Check.HOST_NAMES):
             host_names.start_check(self.files, [
                 number for number in members if len(plan.in_use[number].nodes) > 1], self.hosts)
-        Network(self.file, plan.hosts, {
-            number: file.at_reload if number in plan.in_use else file.at_start
-            for number, file in self.files.items()}, plan.in_use).check(self.hosts)
+        with refusing(Check.NEW_PATHS):
+            Network(self.file, plan.hosts, {
+                number: file.at_reload if number in plan.in_use else file.at_start
+                for number, file in self.files.items()}, plan.in_use).check(self.hosts)
 
     def prepare(self, plan: Plan) -> None:
         """The daemon of a fresh host runs alone, with the example file of its package."""

@@ -6,6 +6,7 @@ from __future__ import annotations
 from typing import Collection, Mapping
 
 from .. import Failure, fallback, witness_state
+from ..common.checks import Check, Refusal, offer
 from ..common.quorum import DEVICE, WITNESS
 from ..host import Host, Unreachable
 from ..judge import Danger, Picture, triggered_by_leave
@@ -25,13 +26,14 @@ def _harm_check(host: Host) -> None:
     active = units.active(host)
     unmanaged = host.pacemaker and host.call("pacemaker_unmanaged")
     if unmanaged and "sbd" in active:
-        raise Failure(host.call("pacemaker_blocked")
+        raise Refusal(Check.UNMANAGED_RESOURCE, host.call("pacemaker_blocked")
                       or f"sbd would reset {host.name}, because Pacemaker does not manage "
                       f"{', '.join(unmanaged)} now. End the maintenance first.")
     lockspaces = host.call("restart_lockspaces")
     if lockspaces and (unmanaged or not host.pacemaker
                        or pacemaker.cib(host).find(".//primitive[@type='controld']") is None):
-        raise Failure(f"dlm would have {host.name} fenced, because Pacemaker does not release its "
+        raise Refusal(Check.DLM_LOCKSPACES,
+                      f"dlm would have {host.name} fenced, because Pacemaker does not release its "
                       f"lockspaces {', '.join(lockspaces)}. Unmount GFS2 and stop lvmlockd there.")
 
 
@@ -78,11 +80,11 @@ class Leave(Step):
         missing = ", ".join(each.name for each in plan.state.machines.values()
                             if not each.is_member)
         dangers = [Danger("quorum", f"The {self.kind} of {leaving} would cost quorum: {fault}"
-                          + f" Bring back {missing} first." * bool(missing))
+                          + f" Bring back {missing} first." * bool(missing), Check.QUORUM)
                    for fault in quorum_faults(file, after, staying)[:1]]
         is_in_doubt = dangers or not after.told
         found = [plan.cluster.found[number] for number in plan.members(before)]
-        return dangers + [Danger("open votes", OPEN_VOTES)] * bool(
+        return dangers + [Danger("open votes", OPEN_VOTES, Check.UNLOADED_VOTES)] * bool(
             is_in_doubt and fallback.has_open_votes(found))
 
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
@@ -129,22 +131,25 @@ class FinalLeave(Leave):
         """The other nodes know of the outstanding fence only while their Pacemaker runs."""
         for host in self.hosts.values():
             if unit := host.call("pacemaker_failed_service"):
-                raise Failure(f"{unit} has failed on {host.name}, so resources may still run "
+                raise Refusal(Check.FAILED_SERVICE,
+                              f"{unit} has failed on {host.name}, so resources may still run "
                               "there. After the removal, Pacemaker could start a second copy. "
                               "Reboot that machine first. If nothing runs there, stop Pacemaker "
-                              "there and use --force.")
+                              f"there and use {offer(Check.FAILED_SERVICE)}.")
 
     def _others_check(self, plan: Plan) -> None:
         """A Pacemaker that is stopping cannot be told of the removal, and may start again."""
         others = [host for number, host in plan.hosts.items() if number not in self.hosts]
         if stopping := pacemaker.stopping(others):
-            raise Failure(f"Pacemaker is still stopping on {names(stopping)}, and could fence the "
+            raise Refusal(Check.STOPPING_PACEMAKER,
+                          f"Pacemaker is still stopping on {names(stopping)}, and could fence the "
                           "removed node at its next start. Repeat the command when it has stopped "
-                          "or restarted there.")
+                          f"or restarted there. {offer(Check.STOPPING_PACEMAKER)} does not wait.")
 
     def check(self, plan: Plan, before: Picture) -> None:
-        if self.is_judged and not plan.force:
+        if self.is_judged and not plan.options.accepts(Check.FAILED_SERVICE):
             self._failures_check()
+        if self.is_judged and not plan.options.accepts(Check.STOPPING_PACEMAKER):
             self._others_check(plan)
         super().check(plan, before)
 

@@ -14,6 +14,7 @@ from typing import Collection
 from .. import Failure, fallback_names, host_names
 from ..addresses import End
 from ..cluster import node_names
+from ..common.checks import Check, Refusal, offer
 from ..host import Host, call_all
 from ..judge import Danger, Picture
 from ..paths import Network
@@ -23,7 +24,7 @@ from ..run import Action, Run, names, say, text_write
 from ..services import qdevice
 from ..settings import Settings
 from .join import STOP_ALL, renaming_check
-from .plan import Plan, Step, forcible
+from .plan import Plan, Step
 from .rollback import VoterChange
 
 NEW_KEY = "new"
@@ -47,6 +48,7 @@ class Load(Step):
     rules: Rules | None = None          # if the command completes the files later
     loss: str = ""                      # what to say if it would cost quorum
     allows_minority: bool = False       # the nodes that get the files need not be most
+    minority: Check = Check.MINORITY_CHANGE     # the check that otherwise refuses that
     merges: bool = False                # the daemons outside the cluster reload too, and join
     newcomers: Collection[int] = ()     # Pacemaker does not know them yet
     leavers: Collection[int] = ()       # the command has a Leave for them
@@ -75,9 +77,14 @@ class Load(Step):
         if not down:
             return
         rest = old.votes.keys() - {node.id for node in cluster.absent}
-        if not self.allows_minority and not old.is_majority(rest, plan.present.has_quorum):
-            raise Failure(f"Without {down}, the nodes are no majority. Start the missing machines. "
-                          "If one is gone for good, run 'corosync-setup remove --force NODE'.")
+        may_be_minority = self.allows_minority or plan.options.accepts(self.minority)
+        if not may_be_minority and not old.is_majority(rest, plan.present.has_quorum):
+            override = (f"If they stay off, {offer(self.minority)} accepts that. "
+                        if self.minority.is_overridable else "")
+            raise Refusal(self.minority,
+                          f"Without {down}, the nodes are no majority. Start the missing machines. "
+                          f"{override}If one is gone for good, run 'corosync-setup remove --force "
+                          "NODE'.")
         say(f"Note: The change is made without {down}.")
         plan.run.advice.append(f"{down} missed this change, and may stay outside without it. After "
                                f"the return, run: {cluster.options.line('sync')}")
@@ -86,11 +93,13 @@ class Load(Step):
         needs = {key: need for number in members
                  for key, need in self.files[number].remarks.changes.items()}
         if blocking := [key for key in needs if needs[key] in ("blocks", "together")]:
-            raise Failure(f"{', '.join(blocking)} cannot change in a running cluster. {STOP_ALL} "
+            raise Refusal(Check.FULL_STOP,
+                          f"{', '.join(blocking)} cannot change in a running cluster. {STOP_ALL} "
                           "Run this command again, and start the services.")
         secrets = {plan.present.machines[number].key for number in members}
         if self.key is None and len(secrets) > 1:
-            raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
+            raise Refusal(Check.DIFFERENT_KEYS,
+                          "The nodes do not all have the same key file. Run 'corosync-setup sync'.")
 
     def _nodes_check(self, plan: Plan, olds: dict[int, Settings]) -> None:
         """A reload ends the daemon of a deleted node, so that needs a Leave."""
@@ -98,7 +107,8 @@ class Load(Step):
             lost = [node for node in olds[number].nodes if node.id not in self.file.votes
                     and node.id in plan.cluster.states[number][0] and node.id not in self.leavers]
             if lost and self.file.has_list:
-                raise Failure(f"The file of {self.file.host.name} lacks {node_names(lost)}, where "
+                raise Refusal(Check.DELETED_MEMBER,
+                              f"The file of {self.file.host.name} lacks {node_names(lost)}, where "
                               f"corosync runs as node {lost[0].id}. Use 'corosync-setup remove', "
                               "or stop it there.")
 
@@ -133,12 +143,12 @@ class Load(Step):
             for number, file in self.files.items() if file.has_list}, plan.in_use)
 
     def _paths_check(self, plan: Plan, changed: set[End]) -> None:
-        with forcible(plan.force):
+        with plan.options.checking(Check.HOST_NAMES):
             host_names.check(self.files)
         network = self._network(plan, self.files)
         for link in sorted({link for _, link in changed}):
             say(f"Step: check that the nodes reach each other on link {link}.")
-            with forcible(plan.force):
+            with plan.options.checking(Check.PATHS):
                 network.check([node for node, same in changed if same == link], link,
                               later=self.newcomers)
 
@@ -147,7 +157,7 @@ class Load(Step):
         losers = {node for node, _ in old.ends.keys() - self.file.ends.keys() if node in members}
         has_relay = any(each.unreached for each in plan.present.machines.values())
         if losers:
-            with forcible(plan.force):
+            with plan.options.checking(Check.LAST_PATH):
                 self._network(plan, members).join_check(losers, may_relay=has_relay)
 
     def check(self, plan: Plan, before: Picture) -> None:
@@ -166,7 +176,7 @@ class Load(Step):
         self._keys_check(plan, members)
         qdevice.installed_check(self._device_gainers(plan, self.files))
         renaming_check(plan, current[0], self.file)
-        with forcible(plan.force):
+        with plan.options.checking(Check.UNNAMED_NODE):
             names_check(current[0], self.file)
         if len(self.file.nodes) > 1 and (changed := self._changed_ends(plan, olds)):
             self._paths_check(plan, changed)
@@ -191,8 +201,11 @@ class Load(Step):
         unchecked = [before.machines[number].name for number in self.leavers
                      if number in before.members and number not in plan.hosts]
         found = [Danger("unchecked member", f"{name} is a member now, and what runs there was not "
-                        "checked. Run the command again.") for name in unchecked if not plan.force]
-        return found + [Danger("quorum", self.loss)] * bool(self.loss and self.costs_quorum(before))
+                        "checked. Run the command again.", Check.UNCHECKED_MEMBER)
+                 for name in unchecked if not plan.options.accepts(Check.UNCHECKED_MEMBER)]
+        if self.loss and self.costs_quorum(before):
+            found.append(Danger("quorum", self.loss, Check.QUORUM))
+        return found
 
     def prepare(self, plan: Plan) -> None:
         plan.run.texts_write({file.host: file.text for file in self.files.values()}, self.mode)

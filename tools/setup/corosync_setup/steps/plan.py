@@ -9,32 +9,20 @@ from __future__ import annotations
 
 import functools
 import time
-from contextlib import contextmanager
 from dataclasses import replace
-from typing import Collection, Iterator, Mapping
+from typing import Collection, Mapping
 
-from .. import Failure
-from ..cluster import Cluster, dangers_check
+from ..cluster import Cluster, dangers_check, unaccepted
+from ..common.checks import Check, offer
 from ..common.waiting import until
 from ..host import Host
 from ..judge import Danger, Picture, weigh
-from ..run import Run, say
+from ..run import Run
 from ..services.workload import Workload
 from ..settings import Settings
 
 RECOVERY_S = 60     # the device of a node that has just returned does not vote at once
 CURRENT_S = 1       # a survey of this age is not repeated
-
-
-@contextmanager
-def forcible(force: bool) -> Iterator[None]:
-    """With --force, a refusal becomes a warning."""
-    try:
-        yield
-    except Failure as error:
-        if not force:
-            raise Failure(f"{error}\nNothing was changed. --force accepts that.") from None
-        say(f"Warning: {error}")
 
 
 class Step:
@@ -66,7 +54,7 @@ class Plan:
 
     def __init__(self, cluster: Cluster, run: Run, others: Mapping[int, Host] | None = None
                  ) -> None:
-        self.cluster, self.run, self.force = cluster, run, cluster.options.force
+        self.cluster, self.run, self.options = cluster, run, cluster.options
         self.hosts = {**cluster.hosts, **(others or {})}
         self.present = self.before = self.state = cluster.picture(others)
         self.current_until = time.monotonic() + CURRENT_S
@@ -100,7 +88,7 @@ class Plan:
             state = step.pictures(state)[-1]
         pictures, dangers = self._walk(self.state, [step for step in steps if step.is_judged])
         if len(pictures) > 1:
-            dangers_check(self.state, pictures[1:], self.force, dangers)
+            dangers_check(self.state, pictures[1:], self.options, dangers)
 
     def _observe(self) -> Picture:
         """The files and the key are those that the command has left."""
@@ -116,13 +104,16 @@ class Plan:
 
         def faults() -> list[str]:
             self.state = self._observe()
-            if self.force:
+            if self.options.force:
                 return []
-            if needs_quorum and not self.state.has_quorum:
-                return ["The cluster has lost quorum."]
+            has_lost_quorum = needs_quorum and not self.state.has_quorum
+            if has_lost_quorum and not self.options.accepts(Check.QUORUM):
+                return ["The cluster has lost quorum.", f"{offer(Check.QUORUM)} accepts that."]
             pictures, dangers = self._walk(self.state, steps)
-            return [each.text for each in [*dangers, *weigh(self.state, pictures)[0]]
-                    if not each.is_mild]
+            refused = unaccepted([*dangers, *weigh(self.state, pictures)[0]], self.options)
+            if not refused:
+                return []
+            return [*(each.text for each in refused), f"{offer(*refused.values())} accepts that."]
 
         is_current = self.run.dry or time.monotonic() < self.current_until
         if not is_current and all(step.is_judged for step in steps):

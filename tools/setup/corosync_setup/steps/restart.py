@@ -8,6 +8,7 @@ node comes back whatever happens to the command.
 from __future__ import annotations
 
 from .. import Failure
+from ..common.checks import Check
 from ..common.waiting import until
 from ..host import Host, Unreachable
 from ..judge import Danger, Picture
@@ -41,7 +42,7 @@ class Restart(Join):
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
         if missing and is_alone:
             found.append(Danger("restart that fences", f"Pacemaker runs only on {self.host.name}, "
-                                f"and would fence {missing} at its start."))
+                                f"and would fence {missing} at its start.", Check.STARTUP_FENCING))
         return found
 
     def act(self, plan: Plan) -> None:

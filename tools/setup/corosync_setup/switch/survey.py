@@ -13,6 +13,7 @@ from typing import Any
 
 from .. import Failure
 from ..cluster import dangers_check, keys_read, survey
+from ..common.checks import Check, Refusal, offer
 from ..common.fencing import Fencing
 from ..common.sides import HOME, OTHER, OURS, THEIRS, TITLES, side_of
 from ..findings import best, library_problems
@@ -61,9 +62,9 @@ class Journal:
                       f"from another node, or run /{HOME}/corosync-setup.")
 
 
-def _refuse(reasons: list[str]) -> None:
+def _refuse(reasons: list[str], check: Check = Check.SWITCH_OBSTACLE) -> None:
     if reasons:
-        raise Failure("\n".join([*reasons, "Nothing was changed."]))
+        raise Refusal(check, "\n".join([*reasons, "Nothing was changed."]))
 
 
 def _given(options: Options) -> dict[str, str]:
@@ -196,7 +197,7 @@ class Survey:
         ours = present.loaded(replace(rules_of(self.own, self.local.call("switch_silence")),
                                       has_usual_times=True))
         dangers_check(replace(present, wait_ms=0), [replace(ours, quorate=True)],
-                      self.options.force)
+                      self.options)
         if any(key.startswith("uidgid.") for key in self.own.all):
             say("Note: Users of uidgid may connect, but need 'rights: change' to change anything.")
         if any(call_all(self.all, "switch_has", "check_mk_agent")):
@@ -218,9 +219,11 @@ class Survey:
             say(f"Note: Pacemaker has no quorum on {names(outside)}. It may start resources there "
                 "when the switch has ended.")
         guarded = [host for host in stopped if not host.active and facts[host].watchdog_s]
-        if guarded and not self.options.force:
+        check = Check.SBD_WITHOUT_PACEMAKER
+        if guarded and not self.options.accepts(check):
             _refuse([f"sbd starts with corosync on {names(guarded)}, and resets a node on which "
-                     "Pacemaker does not follow. Disable sbd there first. --force accepts that."])
+                     "Pacemaker does not follow. Disable sbd there first. "
+                     f"{offer(check)} accepts that."], check)
 
     def _cluster_note(self) -> Journal:
         """Each node tells its own part, because the nodes may be in several partitions."""
@@ -249,7 +252,7 @@ class Survey:
             _refuse(["The distribution's daemon knows no witness. First run: "
                      + self.options.line("witness", "remove")])
         say(f"Step: check the members and their programs on {names(self.all)}.")
-        self.found = survey(self.hosts, self.options.force)
+        self.found = survey(self.hosts, self.options)
         self._cluster_note()
         self._state_check()
         self._collect(self.all)
