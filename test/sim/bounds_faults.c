@@ -145,6 +145,13 @@ day_has_quorum(const struct bad_day *day, uint32_t nodes)
 	return day->quorum == BAD_TWO_NODE || day->quorum == BAD_DEVICE;
 }
 
+/* The vote of a device needs the leases of the whole ring. */
+bool
+day_leases_suffice(const struct bad_day *day, uint32_t givers)
+{
+	return (day->quorum == BAD_DEVICE ? day_has_majority : day_has_quorum)(day, givers);
+}
+
 /* Returns when that outage begins.  The first one has the number 0. */
 uint64_t
 run_outage_ns(const struct run *run, const struct sickness *sick, uint64_t number)
@@ -172,5 +179,29 @@ run_healthy(const struct run *run)
 	for (uint32_t i = 0; i < run->day->sick_count; i++)
 		if (run->patient[i].has_begun)
 			nodes &= ~(1u << run->day->sick[i].node);
+	return nodes;
+}
+
+/* A device votes for only one half: here the one with the first healthy node. */
+bool
+run_is_quorum(const struct run *run, uint32_t nodes)
+{
+	const uint32_t healthy = run_healthy(run), first = healthy & (0 - healthy);
+	const bool lacks_device = run->day->quorum == BAD_DEVICE && (nodes & first) == 0;
+
+	return (lacks_device ? day_has_majority : day_has_quorum)(run->day, nodes);
+}
+
+uint32_t
+run_ring_nodes(const struct run *run, const struct ring *ring, bool only_alive)
+{
+	uint32_t nodes = 0;
+
+	for (size_t i = 0; i < ring->member_count; i++) {
+		const struct proc *proc = &run->sim->history.proc[ring->member[i]];
+
+		if (proc->alive || !only_alive)
+			nodes |= 1u << proc->host;
+	}
 	return nodes;
 }

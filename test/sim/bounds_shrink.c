@@ -7,17 +7,20 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "test/sim/bounds.h"
+#include "test/sim/bounds_partial.h"
 
 #define ROUNDS		3u
 
 enum step {
 	STEP_SPAN_HALF, STEP_SPAN_PART, STEP_CHANGE, STEP_RETURN, STEP_AMBUSH, STEP_LISTENER,
 	STEP_LOSS, STEP_QUORUM, STEP_VOTES, STEP_BULK, STEP_LINKS, STEP_BYPASS, STEP_NODE,
-	STEP_COUNT
+	STEP_RESTART, STEP_NODE_OFF, STEP_MESSAGES, STEP_COUNT
 };
 
-enum cure { CURE_ALL, CURE_OUTAGES, CURE_OUTAGE, CURE_IN, CURE_OUT, CURE_COST, CURE_COUNT };
+enum cure {
+	CURE_ALL, CURE_OUTAGES, CURE_OUTAGE, CURE_IN, CURE_OUT, CURE_COST, CURE_DEAF, CURE_MUTE,
+	CURE_SIZES, CURE_COUNT
+};
 
 struct shrinker {
 	struct bad_day *day;
@@ -73,11 +76,13 @@ cable_mend(struct cable *cable)
 static bool
 node_remove(struct bad_day *day)
 {
-	day->nodes--;
+	const uint32_t last = --day->nodes - day->off_count;
+
 	for (uint32_t i = 0; i < day->sick_count; i++)
-		day->sick[i].node -= day->sick[i].node == day->nodes;
-	day->other -= day->other == day->nodes;
-	day->bulk -= day->bulk == day->nodes;
+		day->sick[i].node -= day->sick[i].node == last;
+	day->other -= day->other == last;
+	day->bulk -= day->bulk == last;
+	day->restart_id -= day->restart_id == last + 1;
 	return true;
 }
 
@@ -129,6 +134,16 @@ step_take(struct bad_day *day, enum step step)
 		return old.bypass;
 	case STEP_NODE:
 		return node_remove(day);
+	case STEP_RESTART:
+		day->restart_at_ns = day->restart_down_ns = day->restart_id = 0;
+		return old.restart_id != 0;
+	case STEP_NODE_OFF:
+		day->nodes -= old.off_count != 0;
+		day->off_count -= old.off_count != 0;
+		return old.off_count != 0;
+	case STEP_MESSAGES:
+		day->message_bytes = 0;
+		return old.message_bytes != 0;
 	case STEP_COUNT:
 		break;
 	}
@@ -155,6 +170,8 @@ cure_take(struct bad_day *day, uint32_t index, enum cure cure)
 		return old.outages != 0;
 	case CURE_OUTAGE:
 		sick->outages = sick->outages * 3 / 4;
+		if (sick->outages < 2 && day->is_partial)
+			sick->between_ns = sick->second_ns = 0;
 		return old.outages > 1;
 	case CURE_IN:
 		return cable_mend(&sick->in);
@@ -163,6 +180,13 @@ cure_take(struct bad_day *day, uint32_t index, enum cure cure)
 	case CURE_COST:
 		sick->cost_ns = 0;
 		return old.cost_ns != 0;
+	case CURE_DEAF:
+	case CURE_MUTE:
+		sick->outage = cure == CURE_DEAF ? OUTAGE_OUT : OUTAGE_IN;
+		return day->is_partial && old.outage == OUTAGE_BOTH;
+	case CURE_SIZES:
+		sick->filter.bytes_min = sick->filter.bytes_max = 0;
+		return (old.filter.bytes_min | old.filter.bytes_max) != 0;
 	case CURE_COUNT:
 		break;
 	}
@@ -195,16 +219,33 @@ times_round(const struct shrinker *shrinker)
 	time_round(shrinker, &day->delay_ns);
 	time_round(shrinker, &day->change_at_ns);
 	time_round(shrinker, &day->down_ns);
+	time_round(shrinker, &day->restart_at_ns);
+	time_round(shrinker, &day->restart_down_ns);
 	for (struct sickness *sick = day->sick; sick < day->sick + day->sick_count; sick++) {
 		uint64_t *const times[] = {
 			&sick->at_ns, &sick->cost_ns, &sick->in.delay_ns, &sick->in.queue_ns,
 			&sick->in.shared_ns, &sick->out.delay_ns, &sick->out.queue_ns,
 			&sick->out.shared_ns, &sick->outage_at_ns, &sick->outage_ns,
-			&sick->between_ns,
+			&sick->between_ns, &sick->second_ns, &sick->write_ns,
 		};
 
 		for (size_t i = 0; i < sizeof times / sizeof times[0]; i++)
 			time_round(shrinker, times[i]);
+	}
+}
+
+/* Lets each kind of frame pass the filter of that sick node, if the failure stays. */
+static void
+kinds_reduce(const struct shrinker *shrinker, uint32_t index)
+{
+	for (uint32_t type = WIRE_DATA; type < WIRE_TYPE_END; type++) {
+		struct bad_day smaller = *shrinker->day;
+		struct filter *filter = &smaller.sick[index].filter;
+		const uint32_t kinds = filter->kinds != 0 ? filter->kinds : KINDS_ALL;
+
+		filter->kinds = kinds & ~KIND(type);
+		if (filter->kinds != kinds && filter->kinds != 0)
+			(void) is_kept(shrinker, &smaller);
 	}
 }
 
@@ -239,6 +280,9 @@ bad_day_shrink(struct bad_day *day, struct verdict *verdict)
 		return false;
 	for (unsigned int round = 0; round < ROUNDS && round_take(&shrinker); round++)
 		continue;
+	for (uint32_t i = 0; i < day->sick_count && day->is_partial; i++)
+		if (day->sick[i].outage != OUTAGE_DISK)
+			kinds_reduce(&shrinker, i);
 	times_round(&shrinker);
 	return true;
 }

@@ -16,9 +16,13 @@ static const char *const kind_names[VIOLATION_KINDS] = {
 	[VIOLATION_HEALTHY_EXCLUDED] = "healthy node excluded",
 	[VIOLATION_SICK_EXCLUDED] = "sick node excluded",
 	[VIOLATION_SICK_DROPPED] = "merge without quorum drops sick node",
+	[VIOLATION_NEEDED_EXCLUDED] = "needed node excluded",
+	[VIOLATION_NEEDED_QUARANTINED] = "needed node quarantined",
+	[VIOLATION_OVERTAKEN] = "delivery passes a member",
 	[VIOLATION_HEALTHY_LEASE] = "no lease between healthy nodes",
 	[VIOLATION_LEASE_FROM_SICK] = "no lease from sick node",
 	[VIOLATION_LEASE_FOR_SICK] = "no lease for sick node",
+	[VIOLATION_READMISSION] = "needed node returns late",
 	[VIOLATION_RECOVERY] = "late recovery",
 	[VIOLATION_WAIT] = "wait too long",
 	[VIOLATION_WAIT_SUM] = "sum of waits too long",
@@ -80,6 +84,27 @@ verdict_worst(const struct verdict *verdict)
 		if (verdict->list[i].kind < worst->kind)
 			worst = &verdict->list[i];
 	return worst;
+}
+
+static bool
+verdict_has(const struct verdict *verdict, enum violation_kind first, enum violation_kind last)
+{
+	for (size_t i = 0; i < verdict->count; i++)
+		if (verdict->list[i].kind >= first && verdict->list[i].kind <= last)
+			return true;
+	return false;
+}
+
+bool
+verdict_has_exclusion(const struct verdict *verdict)
+{
+	return verdict_has(verdict, VIOLATION_HEALTHY_EXCLUDED, VIOLATION_NEEDED_QUARANTINED);
+}
+
+bool
+verdict_misses_limit(const struct verdict *verdict)
+{
+	return verdict_has(verdict, VIOLATION_READMISSION, VIOLATION_BYPASS);
 }
 
 /* The lists of known failures hold the text before the parenthesis. */

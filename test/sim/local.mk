@@ -158,11 +158,15 @@ check_PROGRAMS += test/sim/bounds test/sim/bounds_selftest
 bounds_sources = test/sim/bounds.c test/sim/bounds.h \
 	test/sim/bounds_draw.c test/sim/bounds_faults.c test/sim/bounds_members.c \
 	test/sim/bounds_run.h test/sim/bounds_script.c test/sim/bounds_shrink.c \
-	test/sim/bounds_flapping.c test/sim/bounds_verdict.c test/sim/bounds_waits.c
+	test/sim/bounds_flapping.c test/sim/bounds_verdict.c test/sim/bounds_waits.c \
+	test/sim/bounds_partial.c test/sim/bounds_partial.h test/sim/bounds_partial_draw.c \
+	test/sim/bounds_partial_members.c test/sim/bounds_partial_waits.c
+bounds_ldflags = $(AM_LDFLAGS) -Wl,--wrap=lanes_send,--wrap=quarantine_notice
 test_sim_bounds_SOURCES = $(bounds_sources) test/sim/bounds_command.c
+test_sim_bounds_LDFLAGS = $(bounds_ldflags)
 test_sim_bounds_LDADD = libsim.la
 test_sim_bounds_selftest_SOURCES = $(bounds_sources) test/sim/bounds_selftest.c
-test_sim_bounds_selftest_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=waits_check
+test_sim_bounds_selftest_LDFLAGS = $(bounds_ldflags) -Wl,--wrap=waits_check
 test_sim_bounds_selftest_LDADD = libsim.la
 TESTS += test/sim/bounds test/sim/bounds_selftest
 EXTRA_DIST += test/sim/known test/sim/sweep.py
