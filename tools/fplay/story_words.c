@@ -557,6 +557,8 @@ cause_shown(const struct incident *one)
 	return one->by_fence ? CAUSE_FENCE : one->cause;
 }
 
+static const char fenced_title[] = "Unreachable and fenced";
+
 /* Without a cause, the heading says what is known. */
 static const char *
 title_find(const struct story *story, const struct incident *one)
@@ -565,16 +567,21 @@ title_find(const struct story *story, const struct incident *one)
 		return "Lost address";
 	if (cause_shown(one) != CAUSE_UNDECIDED || !one->unreachable)
 		return causes[cause_shown(one)].title;
-	return nodes_within(one->nodes, story_fenced(story, one)) ? "Unreachable and fenced"
-	    : "Unreachable";
+	return nodes_within(one->nodes, story_fenced(story, one)) ? fenced_title : "Unreachable";
 }
 
 void
 story_title(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
 	struct words w = { story, one, out, out->at };
+	const char *title = title_find(story, one);
+	const struct nodes fenced = story_fenced(story, one);
+	const bool names_fence = (cause_shown(one) == CAUSE_FENCE || title == fenced_title)
+	    && nodes_within(fenced, one->nodes);
 
-	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", title_find(story, one));
+	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", title);
+	if (nodes_count(fenced) > 0 && !names_fence)
+		say(&w, " ($n $(was|were) fenced)", fenced);
 }
 
 const char *
