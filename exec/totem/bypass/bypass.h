@@ -55,6 +55,7 @@ struct vote {			/* on the end of the present term (vote.c) */
 struct trail {			/* what the predecessor knows of the bypassed member (turn.c) */
 	uint32_t line;
 	uint64_t heard_ns, moved_ns;	/* its last request, and its progress */
+	uint64_t idle_ns;	/* since then it answers probes, and sends no request */
 	uint64_t content_ns;	/* when it last had nothing to send, or answered quickly */
 	bool wants, is_close;
 	int64_t credit;		/* frames that it has confirmed, less twice those numbered */
@@ -86,6 +87,8 @@ struct bypass {
 	struct nodebits knowing;	/* the members that are known to have the term */
 	struct nodebits apart;	/* those whose term can never be ours */
 	uint64_t told_ns[TOTEM_NODES_MAX];
+	uint64_t owed_ns[TOTEM_NODES_MAX];	/* our oldest TELL without an answer, or 0 */
+	uint64_t asked_all_ns;	/* when we last asked all members who has the term */
 	bool fixed;		/* this node has been in RECOVERY */
 	bool gathers;		/* totem_gather() waits for a silent member */
 	struct polls polls;
@@ -102,6 +105,7 @@ size_t ring_next(const struct ring *ring);	/* the index of our successor in the 
 size_t circuit_before(const struct ring *ring, size_t index);
 uint8_t circuit_index(const struct ring *ring, uint32_t slot);	/* WIRE_NOBODY: no member */
 struct answers *answers_of(const struct totem *t, size_t index);
+bool circuit_hears(const struct totem *t, size_t index);	/* it answers our probes */
 bool circuit_lacks(const struct ring *ring, uint32_t slot);
 bool circuit_is_waiting(const struct totem *t);	/* the bypassed member is silent */
 struct totem_ring_id circuit_id(const struct ring *ring);	/* as frames name the term */

@@ -95,6 +95,15 @@ answers_of(const struct totem *t, size_t index)
 	return &t->peer[t->ours->slot[index]].paths.answers;
 }
 
+/* peer_is_sound() would take the running ring for the answer of a bypassed member. */
+bool
+circuit_hears(const struct totem *t, size_t index)
+{
+	const uint64_t sound_ns = answers_of(t, index)->sound_ns;
+
+	return sound_ns != 0 && t->now_ns < sound_ns + probing_ns(t);
+}
+
 bool
 circuit_lacks(const struct ring *ring, uint32_t slot)
 {

@@ -59,17 +59,50 @@ lacking(const struct totem *t, uint32_t slot)
 	    : index;
 }
 
+static void
+tell_send(struct totem *t, size_t to)
+{
+	const struct wire_report report = report_of(t, WIRE_TELL, 0);
+
+	t->bypass.told_ns[to] = t->now_ns;
+	if (t->bypass.owed_ns[to] == 0)
+		t->bypass.owed_ns[to] = t->now_ns;
+	(void) report_send(t, &report, to);
+}
+
+/* The member has answered a probe that we sent well after a TELL, but not that TELL. */
+static bool
+loses_reports(const struct totem *t, size_t index)
+{
+	const struct answers *answers = answers_of(t, index);
+	const uint64_t owed_ns = t->bypass.owed_ns[index];
+
+	return owed_ns != 0 && circuit_hears(t, index)
+	    && answers->sound_ns > owed_ns + answers->steady_ns + probing_ns(t) / 2;
+}
+
+/* Only one path may lose reports, and the other members then know the term at its far end. */
+static void
+others_ask(struct totem *t)
+{
+	if (t->now_ns < t->bypass.asked_all_ns + paced_ask_ns(t))
+		return;
+	t->bypass.asked_all_ns = t->now_ns;
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		if (i != t->ours->my_index && t->bypass.told_ns[i] < t->now_ns)
+			tell_send(t, i);
+}
+
 void
 report_term_tell(struct totem *t, uint32_t slot)
 {
 	const uint8_t to = lacking(t, slot);
-	struct wire_report report;
 
 	if (to == WIRE_NOBODY || t->now_ns < t->bypass.told_ns[to] + paced_ns(t, REPEAT_NS))
 		return;
-	t->bypass.told_ns[to] = t->now_ns;
-	report = report_of(t, WIRE_TELL, 0);
-	(void) report_send(t, &report, to);
+	tell_send(t, to);
+	if (loses_reports(t, to))
+		others_ask(t);
 }
 
 /* With a collector, the members send us no JOINs that would say so. */

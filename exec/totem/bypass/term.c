@@ -47,6 +47,7 @@ term_begin(struct totem *t, struct wire_cut cut)
 	b->token_ns = t->stats.token_last_ns;
 	b->knowing = nobody;
 	nodebits_add(&b->knowing, t->ours->my_index);
+	memset(b->owed_ns, 0, sizeof b->owed_ns);
 	memset(&b->vote, 0, sizeof b->vote);
 	b->fetch = (struct fetch) { .aru = b->fetch.aru, .vain_count = b->fetch.vain_count };
 	b->polls.late_ns = NEVER;
@@ -78,14 +79,21 @@ static void
 knowledge_take(struct totem *t, size_t from, const struct wire_report *report)
 {
 	struct bypass *b = &t->bypass;
+	const bool is_asked_for = report->kind == WIRE_PLAIN && b->asked_all_ns > b->term_ns;
 
 	if (report->term + 1 == t->ours->term && (report->flags & WIRE_REPORT_FIXED) != 0)
 		nodebits_add(&b->apart, from);
-	if (report->term != t->ours->term || nodebits_count(&b->knowing) == t->ours->member_count)
+	if (report->term != t->ours->term)
 		return;
-	for (size_t i = 0; i < t->ours->member_count; i++)
-		if (i == from || (report->flags & WIRE_REPORT_KNOWN) != 0)
+	b->owed_ns[from] = 0;
+	if (nodebits_count(&b->knowing) == t->ours->member_count)
+		return;
+	for (size_t i = 0; i < t->ours->member_count; i++) {
+		const bool is_listed = is_asked_for && nodebits_has(&report->spare, i);
+
+		if (i == from || is_listed || (report->flags & WIRE_REPORT_KNOWN) != 0)
 			nodebits_add(&b->knowing, i);
+	}
 }
 
 static void
@@ -140,6 +148,8 @@ term_on_report(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 	if (report.kind == WIRE_TELL || report.kind == WIRE_POLL) {
 		answer = report_of(t, report.kind == WIRE_POLL ? WIRE_POLLED : WIRE_PLAIN,
 		    report.number);
+		if (report.kind == WIRE_TELL)
+			answer.spare = t->bypass.knowing;
 		report_send(t, &answer, from)->overtakes = true;
 	}
 	suspect_on_report(t, from, &report);

@@ -23,6 +23,7 @@
 #define SERVED_VISITS	8u
 #define FAR_NS		(500 * MS_NS)	/* two such round trips are a noticeable wait */
 #define STUCK_NS	SEC_NS
+#define REQUEST_TRIPS	4u		/* in which a member that runs repeats its request */
 #define CLOSE_FRAMES	64u
 #define LEAD_FRAME_NS	(500 * US_NS)	/* of its round trip, for each datagram */
 #define LEAD_FRAMES	2048u
@@ -37,7 +38,8 @@ turn_begin(struct totem *t, uint8_t out)
 		b->wait_ns = ns_sooner(ns_later(2 * b->wait_ns, WAIT_FIRST_NS), WAIT_MAX_NS);
 	else
 		b->wait_ns = b->reach = 0;
-	b->trail = (struct trail) { .line = t->ours->safe, .seq = t->ours->store.high };
+	b->trail = (struct trail) { .line = t->ours->safe, .seq = t->ours->store.high,
+	    .idle_ns = t->now_ns };
 }
 
 static uint64_t
@@ -89,7 +91,7 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	trail->is_close |= t->now_ns > trail->content_ns + LAG_NS;
 	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
 		trail->moved_ns = t->now_ns;
-	trail->heard_ns = t->now_ns;
+	trail->heard_ns = trail->idle_ns = t->now_ns;
 	trail->credit += gain;
 	trail->line += gain;
 	b->reach = (b->reach + gain) * LAG_NS / (LAG_NS + gap_ns);
@@ -203,6 +205,20 @@ turn_token_take(struct totem *t, struct wire_token *token)
 	line_on_ack(t, token->received);
 }
 
+/* A member whose requests are lost would keep its leases and stay bypassed for ever.  It returns
+ * only if it has our term, because it would drop the token otherwise. */
+static bool
+requests_are_lost(struct totem *t)
+{
+	const uint8_t out = t->ours->out;
+	struct bypass *b = &t->bypass;
+
+	if (!circuit_hears(t, out) || !nodebits_has(&b->knowing, out))
+		b->trail.idle_ns = t->now_ns;
+	return t->now_ns - b->trail.idle_ns
+	    >= STUCK_NS + REQUEST_TRIPS * answers_of(t, out)->peak_ns;
+}
+
 /* B7.  A holder that no longer allows the bypass has reset the count `ready`. */
 void
 turn_token_fill(struct totem *t, struct wire_token *token)
@@ -214,7 +230,7 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 		if (seq_le(t->ours->read_seq, token->trail))
 			token->flags &= (uint8_t) ~WIRE_TOKEN_HOLD;
 	}
-	if (is_due(t) || token->ready < t->ours->member_count) {
+	if (is_due(t) || requests_are_lost(t) || token->ready < t->ours->member_count) {
 		/* The frames of this visit are not packed yet, and will go to all members. */
 		const uint32_t line = seq_min(t->bypass.trail.line, t->order.promised);
 		const struct wire_run backlog = { line + 1, t->order.promised - line };
