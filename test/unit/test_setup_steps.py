@@ -136,7 +136,7 @@ class Plans(unittest.TestCase):
             plan.cluster.picture_again.return_value = picture(*members)
             with self.assertRaisesRegex(Failure, text):
                 plan.do(step)
-            self.hosts[2].send.assert_not_called()
+            self.assertEqual({each.args for each in self.hosts[2].send.mock_calls}, {("drbd",)})
 
     def test_only_its_own_name_overrides_a_check_before_and_during_a_command(self):
         others = set(Check) - {Check.QUORUM}

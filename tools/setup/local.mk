@@ -39,6 +39,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/__init__.py \
 	tools/setup/corosync_setup/agent/core.py \
 	tools/setup/corosync_setup/agent/debs.py \
+	tools/setup/corosync_setup/agent/drbd.py \
 	tools/setup/corosync_setup/agent/fallback_ids.py \
 	tools/setup/corosync_setup/agent/fence_delays.py \
 	tools/setup/corosync_setup/agent/fencing.py \
@@ -102,6 +103,8 @@ dist_setupcommon_DATA = \
 setupservicesdir = $(setupmodulesdir)/services
 dist_setupservices_DATA = \
 	tools/setup/corosync_setup/services/__init__.py \
+	tools/setup/corosync_setup/services/drbd.py \
+	tools/setup/corosync_setup/services/drbd_volumes.py \
 	tools/setup/corosync_setup/services/node_state.py \
 	tools/setup/corosync_setup/services/pacemaker.py \
 	tools/setup/corosync_setup/services/qdevice.py \

@@ -74,6 +74,9 @@ class Check(Enum):
     STARTUP_FENCING = OVERRIDABLE, ALL, "Pacemaker would fence a stopped node."
     REPLICA_MAJORITY = OVERRIDABLE, LEAVE, "A replica group would lose its majority."
     REPLICA_STATE = OVERRIDABLE, LEAVE, "A replica group would lose a state that is only in memory."
+    DRBD_LAST_COPY = OVERRIDABLE, LEAVE, (
+        "A DRBD resource would have no UpToDate disk on the other nodes.")
+    UNCHECKED_DRBD = OVERRIDABLE, LEAVE, "drbdsetup has failed, and Pacemaker uses DRBD."
     PROXMOX_TIMEOUT = OVERRIDABLE, ALL, (
         "With a witness, a node could outlive its lock in the HA of Proxmox.")
     SBD_TIMEOUT = OVERRIDABLE, ALL, (

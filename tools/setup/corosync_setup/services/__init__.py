@@ -7,6 +7,7 @@
     resources   judges the status of its resources
     node_state  records a new node as down in the CIB
     replicas    judges replica groups
+    drbd        keeps an UpToDate disk of each DRBD resource, with drbd_volumes
     qdevice     corosync-qdevice and its certificates
     qnetd       the host of corosync-qnetd
     units       the state of the services in systemd

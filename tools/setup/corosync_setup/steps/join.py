@@ -17,7 +17,7 @@ from ..judge import Danger, Picture, triggered_by_start
 from ..paths import Network
 from ..picture import rules_of
 from ..run import names, say
-from ..services import pacemaker, qdevice
+from ..services import drbd, pacemaker, qdevice
 from ..settings import WITNESS, Settings
 from ..witness_state import Content
 from .plan import Plan, Step
@@ -246,6 +246,7 @@ class Join(Step):
             self._members_await(plan, needs_quorum=True)
         if workload:
             workload.recovery_await(run, plan.members(plan.state), is_whole=False)
+            drbd.disks_await(run, hosts, plan.members(plan.state).values(), may_fail=False)
 
 
 class FirstJoin(Step):

@@ -11,7 +11,7 @@ from ..common.quorum import DEVICE, WITNESS
 from ..host import Host, Unreachable
 from ..judge import Danger, Picture, triggered_by_leave
 from ..run import names
-from ..services import pacemaker, units
+from ..services import drbd, pacemaker, units
 from ..settings import Settings
 from .plan import Plan, Step
 
@@ -93,6 +93,8 @@ class Leave(Step):
         found = [*self._quorum_dangers(plan, before, after),
                  *triggered_by_leave(before, self.hosts),
                  *plan.workload.leave_dangers(away, self.kind)]
+        found += drbd.leave_dangers([plan.hosts[number] for number in away & plan.hosts.keys()],
+                                    list(plan.members(after).values()), self.kind)
         if resources := plan.workload.resources:
             found.extend(resources.second_copies(self.numbers, self.kind))
         return found

@@ -12,7 +12,7 @@ from ..common.checks import Check
 from ..common.waiting import until
 from ..host import Host, Unreachable
 from ..judge import Danger, Picture
-from ..services import pacemaker, units
+from ..services import drbd, pacemaker, units
 from .join import Join
 from .leave import MAYBE_FENCED, Leave
 from .plan import RECOVERY_S, Plan
@@ -73,3 +73,4 @@ class Restart(Join):
     def verify(self, plan: Plan) -> None:
         self._members_await(plan, plan.state.has_quorum)
         plan.workload.recovery_await(plan.run, plan.members(plan.state), is_whole=True)
+        drbd.disks_await(plan.run, [self.host], plan.members(plan.state).values(), may_fail=True)
