@@ -21,7 +21,7 @@ from corosync_setup.agent.server import reply_make  # noqa: E402
 from corosync_setup.common.protocol import MARK  # noqa: E402
 
 FACTS = {"hostname": "one", "ssh_address": None, "text": "f\udcfcnf\n", "text_before": None,
-         "mode": 0o644, "active": True, "enabled": False, "pacemaker": False}
+         "mode": 0o644, "active": True, "enabled": False}
 VALUES = [None, True, 1, 2, 1.5, "", "echo", "abc", [], [1], [1, 2, 3], {}, dict.fromkeys("abc")]
 PIECES = [*(bytes([byte]) for byte in b'[]{}",:\\-.e1 \r\0\xff'), b"", b"NaN", MARK]
 HUGE = [b"[" * 5000, b"1" * 5000]

@@ -53,8 +53,8 @@ class Past(unittest.TestCase):
                 self.assertIn(words, said) if words else self.assertIsNone(said)
 
     def test_no_wait_for_a_pacemaker_that_has_ended(self):
-        answers = {"pacemaker_has_ended": True, "pacemaker_sbd_failure": None}
-        dead = Mock(**{"answer.return_value": "", "call.side_effect": answers.get})
+        answers = {"pacemaker_sbd_failure": None}
+        dead = Mock(**{"answer.return_value": "failed", "call.side_effect": answers.get})
         dead.name = "n1"
         with patch.object(pacemaker, "PATIENCE_S", 0), self.assertRaisesRegex(Failure, "ended on"):
             pacemaker.settle(Run(False), [dead])

@@ -102,11 +102,16 @@ def picture(*members, answers=None):
                                for n in RULES.votes}, len(members) > 1, 2, forecast=Forecast(ask))
 
 
+def orders(host):
+    return [call.args for call in host.send.call_args_list
+            if call.args not in (("pacemaker_state",), ("drbd",))]
+
+
 @patch.multiple(steps, RECOVERY_S=0, CURRENT_S=0)
 @patch("builtins.print", MagicMock())
 class Plans(unittest.TestCase):
     def plan(self, present, *accepted):
-        self.hosts = {n: MagicMock(pacemaker=False, active=n in present.members)
+        self.hosts = {n: MagicMock(active=n in present.members)
                       for n in RULES.votes}
         for number, host in self.hosts.items():
             host.name, host.call.return_value = f"n{number}", []
@@ -136,7 +141,7 @@ class Plans(unittest.TestCase):
             plan.cluster.picture_again.return_value = picture(*members)
             with self.assertRaisesRegex(Failure, text):
                 plan.do(step)
-            self.assertEqual({each.args for each in self.hosts[2].send.mock_calls}, {("drbd",)})
+            self.assertEqual(orders(self.hosts[2]), [])
 
     def test_only_its_own_name_overrides_a_check_before_and_during_a_command(self):
         others = set(Check) - {Check.QUORUM}
@@ -169,11 +174,11 @@ class Plans(unittest.TestCase):
                                                 ((1, 2), [1, 3], True, 0), ((), [3], True, 0)):
             plan = self.plan(picture(*members))
             host, plan.run.members_await = self.hosts[3], MagicMock(side_effect=Failure("late"))
-            host.call = {"status": (seen, False), "pacemaker_has_ended": has_ended}.get
+            host.call = {"status": (seen, False),
+                         "pacemaker_state": "inactive" if has_ended else "active"}.get
             with self.assertRaisesRegex(Failure, "late"):
                 Join(plan, {3: host}).verify(plan)
-            self.assertEqual([call.args for call in host.send.call_args_list],
-                             [("service", "stop")] * stops)
+            self.assertEqual(orders(host), [("service", "stop")] * stops)
 
 
 unittest.main()

@@ -43,7 +43,7 @@ CONSTANTS = {
         for n in (1, 2, 3)),
     "switch_test": "", "switch_draft": None, "switch_resume": None,
     "survey": None, "switch_has": None, "switch_silence": 5500,
-    "switch_collect": None, "maintenance_managed": [], "pacemaker_state": "inactive"}
+    "switch_collect": None, "maintenance_managed": []}
 
 
 class Killed(BaseException):
@@ -83,7 +83,6 @@ class Node:
                 and self.world.broken != ("members", node.running)]
 
     def facts_do(self):
-        self.pacemaker = self.manages
         return {"journal": self.journal, "running": self.running, "boot": self.boot,
                 "version": VERSIONS[self.installed], "obstacles": [],
                 "has_daemon": bool(self.running)}
@@ -148,6 +147,9 @@ class Node:
     def pacemaker_service_do(self, action):
         assert self.world.maintenance == "true", "Resources would stop."
         self.manages = self.has_score = False
+
+    def pacemaker_state_do(self):
+        return "active" if self.manages else "inactive"
 
     def pacemaker_controller_do(self):
         first = next((node for node in self.peers() if node.manages), self)

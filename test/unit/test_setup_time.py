@@ -30,7 +30,7 @@ def sleep(seconds):
 
 class Machine:
     text = text_before = None
-    mode, active, enabled, pacemaker = 0o644, True, False, False
+    mode, active, enabled = 0o644, True, False
     quorate_at = float("inf")
 
     def __init__(self, name, *how):

@@ -15,15 +15,22 @@ import time
 import unittest
 from pathlib import Path
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import MagicMock, patch
 
 sys.dont_write_bytecode = True
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / "tools/setup"))
-from corosync_setup import Failure  # noqa: E402
+from corosync_setup import Failure, judge  # noqa: E402
+from corosync_setup.common.checks import Check  # noqa: E402
+from corosync_setup.common.waiting import Overdue  # noqa: E402
+from corosync_setup.judge import Picture  # noqa: E402
+from corosync_setup.options import Options  # noqa: E402
+from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.services import pacemaker  # noqa: E402
 from corosync_setup.services.workload import Workload  # noqa: E402
+from corosync_setup.settings import Node  # noqa: E402
+from corosync_setup.steps.plan import Plan  # noqa: E402
 
 HEALTHY, FAILED, BLOCKED, BANNED = ((HERE / f"crm_mon/{name}.xml").read_text()
                                     for name in ("healthy", "failed", "blocked", "banned"))
@@ -50,7 +57,6 @@ def group(states: str, on_disk: bool = True, **more: object) -> dict[str, Any]:
 class Machine:
     def __init__(self, number: int, case: "Case") -> None:
         self.name, self.case, self.request = f"n{number}", case, ""
-        self.pacemaker = "resources" in case.script[0]
 
     def send(self, request: str, *arguments: object) -> None:
         self.request = request
@@ -58,7 +64,13 @@ class Machine:
 
     def answer(self) -> Any:
         state = self.case.script[max(at for at in self.case.script if at <= self.case.now)]
-        return {"workload": state, "pacemaker_status": state.get("resources"),
+        usual = "active" if "resources" in self.case.script[0] else "inactive"
+        if self.request in ("pacemaker_known", "pacemaker_unmanaged") and "error" in state:
+            raise Failure(state["error"])
+        return {"pacemaker_state": state.get("units", {}).get(self.name, usual),
+                "pacemaker_known": None, "pacemaker_unmanaged": ["db"], "pacemaker_blocked": None,
+                "pacemaker_sbd_failure": None,
+                "workload": state, "pacemaker_status": state.get("resources"),
                 "workload_ends_with_daemon": state.get("is_bound"),
                 "pacemaker_controller": state.get("dc", "S_IDLE") if self.name == "n2"
                 else "S_NOT_DC"}[self.request]
@@ -140,7 +152,7 @@ class Pacemaker21(Case):
             self.waits(300, HEALTHY, {0: state}, failure)
 
     def test_a_slow_start_leaves_time_for_the_promotion(self) -> None:
-        busy = {"dc": "S_TRANSITION_ENGINE"}
+        busy = {"dc": "S_TRANSITION_ENGINE", "resources": HEALTHY}
         self.waits(950, HEALTHY, {0: busy, 900: NOT_PROMOTED, 950: HEALTHY})
         self.waits(1800, HEALTHY, {0: busy}, "n2 is in S_TRANSITION_ENGINE")
 
@@ -328,10 +340,70 @@ class Replicas(Case):
     def test_a_failed_survey_only_warns(self) -> None:
         self.assertRegex(self.verdict({"groups error": "Why."}, [1]), "^warn.*not checked: Why.")
 
-    def test_one_request_for_an_empty_cluster_or_a_dry_run(self) -> None:
+    def test_no_wait_in_an_empty_cluster_or_a_dry_run(self) -> None:
         for state, dry in ({"groups": []}, False), ({**group("RR"), "resources": HEALTHY}, True):
             self.begin(state, 2).recovery_await(Run(dry), self.members, True)
-            self.assertEqual(self.requests, ["workload"] * 2)
+            self.assertEqual(self.requests, ["workload"] * 2 + ["pacemaker_state"] * 2)
+
+
+class Waits(Case):
+    WELL = {"resources": HEALTHY}
+
+    def follow(self, script: dict[int, Any]) -> Any:
+        self.begin(self.WELL, 2)
+        self.script = {at: {**self.WELL, **each} for at, each in script.items()}
+        return self.members[1]
+
+    def plan(self, script: dict[int, Any], *accepted: Check) -> Plan:
+        self.follow(script)
+        picture = Picture(machines={number: judge.Machine(host.name, Rules(), manages=True)
+                                    for number, host in self.members.items()})
+        return Plan(MagicMock(hosts=self.members, options=Options(accepted=accepted),
+                              picture=lambda others: picture,
+                              picture_again=lambda *known: picture), Run(False))
+
+    def test_a_pacemaker_that_is_started_meanwhile_is_awaited(self) -> None:
+        workload = self.begin({**self.WELL, "units": {"n1": "inactive"}}, 2)
+        self.script = {0: {"resources": PENDING}, 20: self.WELL}
+        workload.recovery_await(Run(False), self.members, False)
+        self.assertGreaterEqual(self.now, 20)
+        self.assertIn("Still waiting. Pacemaker does not list n1", self.output.getvalue())
+
+    def test_a_pacemaker_that_has_ended_is_not_awaited(self) -> None:
+        ended = {"resources": PENDING, "units": {"n1": "inactive"}}
+        self.waits(5, self.WELL, {0: {"resources": PENDING}, 5: ended}, is_whole=False)
+        run = Run(False)
+        run.managers.add(self.members[1])
+        with self.assertRaisesRegex(Failure, "Pacemaker has ended on n1"):
+            Workload(self.members).recovery_await(run, self.members, False)
+
+    def test_a_pacemaker_that_has_just_started_is_asked_again(self) -> None:
+        starting = {"error": "Could not connect to controller"}
+        self.assertEqual(pacemaker.unmanaged(self.follow({0: starting, 8: {}})), ["db"])
+        with self.assertRaisesRegex(Overdue, "on n1 in 30 s.\nCould not connect"):
+            pacemaker.unmanaged(self.follow({0: starting}))
+
+    def test_a_slow_stop_leaves_time_for_the_start(self) -> None:
+        host = self.follow({0: {"units": {"n1": "deactivating"}}, 100: {"error": "Why."}, 125: {}})
+        pacemaker.forget(Run(False), [host], Node.make("n3", 3, {}))
+        self.assertGreaterEqual(self.now, 125)
+        self.assertEqual(self.output.getvalue().count("wait until Pacemaker has stopped on n1"), 1)
+
+    def test_the_checks_wait_for_elections_and_actions(self) -> None:
+        starting = HEALTHY.replace('role="Started"', 'role="Starting" pending="Starting"')
+        self.plan({0: {"dc": "S_ELECTION"}, 200: {"dc": "S_TRANSITION_ENGINE",
+                                                  "resources": starting}, 900: {}}).rest_await()
+        self.assertTrue(900 <= self.now <= 902)
+        self.assertIn("Pacemaker is starting place on n1.", self.output.getvalue())
+        with self.assertRaisesRegex(Failure, "(?s)in 300 s.*S_ELECTION.*--accept busy-pacemaker"):
+            self.plan({0: {"dc": "S_ELECTION"}}).rest_await()
+        self.plan({0: {"dc": "S_ELECTION"}}, Check.BUSY_PACEMAKER).rest_await()
+        self.assertEqual(self.now, 0)
+
+    def test_the_checks_do_not_wait_for_a_fence(self) -> None:
+        unclean = HEALTHY.replace('unclean="false"', 'unclean="true"', 1)
+        self.plan({0: {"dc": "S_TRANSITION_ENGINE", "resources": unclean}}).rest_await()
+        self.assertLess(self.now, 10)
 
 
 unittest.main()

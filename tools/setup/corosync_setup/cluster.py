@@ -150,7 +150,8 @@ class Cluster:
         """Asks only for what changes by itself while a command runs."""
         hosts = {number: hosts[number] for number in hosts if number in machines}
         for number, host in hosts.items():
-            host.send("survey_again", SURVEY_S, host.pacemaker or machines[number].manages,
+            is_installed = (self.found[number].fencing() or Fencing()).installed
+            host.send("survey_again", SURVEY_S, is_installed or machines[number].manages,
                       self.found[number].witness().state != "" or machines[number].is_able)
         states = {number: host.answer(self.found[number].take) for number, host in hosts.items()}
         self.states = {number: states.get(number, ([], False)) for number in self.hosts}

@@ -96,7 +96,6 @@ class Host:
             self.mode: int = facts["mode"]
             self.active: bool = facts["active"]
             self.enabled: bool = facts["enabled"]
-            self.pacemaker: bool = facts["pacemaker"]
         except (KeyError, TypeError):
             raise self._damaged() from None
         if self.ssh and facts.get("lacks_package"):

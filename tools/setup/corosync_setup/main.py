@@ -49,6 +49,7 @@ def interrupt(number: int, frame: object) -> None:
 
 
 def _command(places: Places, version: str) -> int:
+    from .common.waiting import Overdue
     from .options import Options
     from .run import SIGNALS, Run, reason, say
 
@@ -69,6 +70,8 @@ def _command(places: Places, version: str) -> int:
         return 0
     except (Failure, KeyboardInterrupt) as error:
         say(f"corosync-setup: {reason(error)}", error=True)
+        if isinstance(error, Overdue):
+            say("To go on when that is resolved, run the same command again.", error=True)
         return 1
     finally:
         run.take_back()

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import signal
 import sys
-import time
 from contextlib import suppress
 from typing import Any, Callable, Collection, Mapping
 
 from . import Failure
+from .common.waiting import until
 from .host import Host, Unreachable, call_all
 from .settings import Settings
 
@@ -42,6 +42,7 @@ class Run:
         self.advice: list[str] = []     # what is left to the administrator after a success
         self.way_back: list[Action] = []
         self.has_kept = False
+        self.managers: set[Host] = set()    # the command has started Pacemaker there
         # It begins a rollback, and may return a reason to omit the rest.
         self.rollback_begin: Callable[[], str | None] | None = None
         self.errors: dict[Host, Failure] = {}       # those of the rollback
@@ -87,18 +88,15 @@ class Run:
                       ) -> None:
         """Waits until these hosts are members, and have quorum."""
         waiting = self.step("wait for the members and quorum", list(hosts.values()))
-        end = time.monotonic() + MEMBERS_PATIENCE_S
         listed = set(allowed)
-        while True:
-            faults = [f"{host.name} has the members {members} and {'' if quorate else 'no '}quorum."
-                      for host, (members, quorate) in zip(waiting, call_all(waiting, "status"))
-                      if (needs_quorum and not quorate) or not set(hosts) <= set(members) <= listed]
-            if not faults:
-                return
-            if time.monotonic() > end:
-                raise Failure("\n".join([f"The cluster has not formed in {MEMBERS_PATIENCE_S} s.",
-                                         *faults, "'journalctl -u corosync' shows the reason."]))
-            time.sleep(0.1)
+
+        def faults() -> list[str]:
+            found = [f"{host.name} has the members {members} and {'' if quorate else 'no '}quorum."
+                     for host, (members, quorate) in zip(waiting, call_all(waiting, "status"))
+                     if (needs_quorum and not quorate) or not set(hosts) <= set(members) <= listed]
+            return found and [*found, "'journalctl -u corosync' shows the reason."]
+
+        until(MEMBERS_PATIENCE_S, "The cluster has not formed", faults)
 
     def keep(self) -> None:
         """What has been done so far stays, also after a later failure."""

@@ -145,8 +145,7 @@ class Agent:
                 "text": text, "text_before": text_read(self.file_before),
                 "mode": 0o644 if text is None else stat.S_IMODE(self.file.stat().st_mode),
                 "active": service("is-active", "corosync"),
-                "enabled": service("is-enabled", "corosync"),
-                "pacemaker": service("is-active", "pacemaker")}
+                "enabled": service("is-enabled", "corosync")}
 
     def parse(self, text: str) -> str:
         keys = self.check(text)[0]

@@ -29,10 +29,12 @@ def _is(state: str) -> bool:
     return command("systemctl", f"is-{state}", "pacemaker").returncode == 0
 
 
-def _has_ended() -> bool:
-    """Whether Pacemaker neither runs nor is about to be started."""
-    shown = command("systemctl", "show", "--property=ActiveState,Job", "pacemaker").stdout.split()
-    return "Job=" in shown and ("ActiveState=failed" in shown or "ActiveState=inactive" in shown)
+def state() -> str:
+    """Returns systemd's ActiveState.  A start that waits for another unit counts as activating."""
+    unit = dict(re.findall(r"(\w+)=(.*)", command(
+        "systemctl", "show", "--property=ActiveState,Job", "pacemaker").stdout))
+    shown: str = unit.get("ActiveState", "inactive")
+    return "activating" if unit.get("Job") and shown in ("inactive", "failed") else shown
 
 
 def status_xml(**environment: str) -> str:
@@ -69,6 +71,8 @@ def _sbd_failure() -> list[str] | None:
 
 def _unmanaged() -> list[str]:
     """Returns the resources that would go on running here after Pacemaker's stop."""
+    if state() != "active":
+        return []
     return Status(xml_read(status_xml())).unmanaged(must("crm_node", "--name").strip())
 
 
@@ -102,9 +106,8 @@ def requests(agent: Agent) -> Requests:
         "pacemaker_status": status_xml, "pacemaker_blocked": _blocked,
         "pacemaker_sbd_failure": _sbd_failure, "pacemaker_failed_service": _failed_service,
         "pacemaker_cib": lambda: must("cibadmin", "--query"),
-        "pacemaker_controller": _controller, "pacemaker_has_ended": _has_ended,
+        "pacemaker_controller": _controller, "pacemaker_state": state,
         "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),
-        "pacemaker_state": lambda: command("systemctl", "is-active", "pacemaker").stdout.strip(),
         "pacemaker_maintenance": lambda on: must(
             "crm_attribute", "--type=crm_config", "--name=maintenance-mode",
             "--update=true" if on else "--delete")}

@@ -11,11 +11,11 @@ from . import pacemaker, replicas, scheduler
 from .core import Agent, Requests
 
 
-def _survey(has_pacemaker: bool) -> dict[str, Any]:
+def _survey(with_pacemaker: bool) -> dict[str, Any]:
     """A service that cannot be asked must not prevent the repair of the cluster."""
     found: dict[str, Any] = {}
     questions = {"groups": replicas.survey}
-    if has_pacemaker:
+    if with_pacemaker and pacemaker.state() == "active":
         questions["resources"] = pacemaker.status_xml
     for key, ask in questions.items():
         try:

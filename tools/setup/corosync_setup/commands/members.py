@@ -223,7 +223,7 @@ def add(options: Options, run: Run) -> str:
                 loss=qdevice.loss_text(plan.present))
     file = load.file
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
-    past.check(file, [host] * (not host.pacemaker), others, options)
+    past.check(file, [host] * (not pacemaker.runs(host)), others, options)
     keys = set(keys_read(load.files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
         raise Refusal(Check.DIFFERENT_KEYS,
@@ -248,7 +248,7 @@ def add(options: Options, run: Run) -> str:
     witness.prepare(cluster, file, run)
     members = dict(sorted(plan.members(plan.present).items(),
                           key=lambda item: item[1] is not cluster.local))
-    is_unused = not is_listed and not host.pacemaker
+    is_unused = not is_listed and not pacemaker.runs(host)
     with node_state.recorded_down(run, node, members, others) if is_unused else nullcontext():
         load.prepare(plan)
         run.texts_write({new: own.text for new in fresh}, file.host.mode)
@@ -270,7 +270,7 @@ def add(options: Options, run: Run) -> str:
         raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
                       ) from None
     witness.follow(plan, file, plan.hosts)
-    if managers and not host.pacemaker:
+    if managers and not pacemaker.runs(host):
         guarded = [number for number, each in plan.present.machines.items() if each.starts_sbd]
         if guarded and node.id not in guarded:
             run.advice.append(f"The other nodes use sbd. Before Pacemaker starts on {host.name}, "

@@ -3,6 +3,9 @@
 """The commands stop and start, for the maintenance of nodes."""
 from __future__ import annotations
 
+from contextlib import contextmanager
+from typing import Iterator
+
 from .. import Failure
 from ..cluster import Cluster
 from ..common.checks import Check, Refusal, offer
@@ -12,6 +15,15 @@ from ..steps.join import Join
 from ..steps.leave import Leave
 from ..steps.plan import Plan
 from ..steps.restart import Restart
+
+
+@contextmanager
+def _resumable(options: Options, command: str) -> Iterator[None]:
+    try:
+        yield
+    except Failure as error:
+        raise Failure(f"{error}\nTo go on when that is resolved, run: "
+                      + options.line(command, *options.nodes)) from None
 
 
 def stop(options: Options, run: Run) -> str:
@@ -35,7 +47,8 @@ def stop(options: Options, run: Run) -> str:
     # All Pacemakers stop together, so that no resource moves twice.
     Leave(chosen).prepare(plan)
     if staying:
-        plan.workload.recovery_await(run, staying, is_whole=False)
+        with _resumable(options, "stop"):
+            plan.workload.recovery_await(run, staying, is_whole=False)
     for step in steps:
         plan.confirm(step)
         step.act(plan)
@@ -49,7 +62,8 @@ def start(options: Options, run: Run) -> str:
     chosen, plan = cluster.named(), Plan(cluster, run)
     say("Step: check that the nodes can join.")
     plan.check(step := Join(plan, chosen))
-    plan.do(step)
+    with _resumable(options, "start"):
+        plan.do(step)
     return f"The cluster's services run on {names(list(chosen.values()))}." + (
         " They wait for quorum." * (not plan.state.has_quorum))
 

@@ -7,7 +7,7 @@
     checks     the table of the checks that can refuse a command
     constants  names that both use, with sides for switch, and witness
     programs   running a program
-    waiting    waiting for a condition
+    waiting    the one loop in which all steps wait
     delays     warnings about timeouts while a command waits
     probe      name lookups, and the addresses of this machine
     edit       changes in the text of corosync.conf

@@ -61,6 +61,7 @@ class Check(Enum):
     NO_PLACE = OVERRIDABLE, ALL, "No node would be left that may run resources."
     LAST_INSTANCE = OVERRIDABLE, LEAVE, (
         "A resource would lose its last running or promoted instance.")
+    BUSY_PACEMAKER = OVERRIDABLE, LEAVE, "Pacemaker has not come to rest before the first step."
     BLOCKED_STOP = OVERRIDABLE, LEAVE, "A resource would keep Pacemaker from stopping."
     PENDING_NODE = OVERRIDABLE, LEAVE, "A pending node could keep a resource from starting again."
     UNCHECKED_PLACEMENT = OVERRIDABLE, LEAVE, (

@@ -84,6 +84,10 @@ class Status:
         self._unmanaged = [(each.get("id", ""), node.get("name"))
                            for each in tree.iterfind(".//resource[@managed='false']")
                            if not _is_fence_device(each) for node in each]
+        self.actions = [f"{action.lower()} {each.get('id')} on {node.get('name')}"
+                        for each in tree.iterfind("resources//resource")
+                        if (action := each.get("pending", each.get("role", ""))).endswith("ing")
+                        for node in each.iterfind("node")]
         self.all: dict[str, Resource] = {}
         for section in tree.iterfind("resources"):
             for family in _instances(section):

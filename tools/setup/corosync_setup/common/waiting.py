@@ -1,19 +1,55 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Waits for a condition."""
+"""The one loop in which all steps wait."""
 from __future__ import annotations
 
 import time
-from typing import Callable
+from contextlib import suppress
+from typing import Callable, NamedTuple
 
 from .. import Failure
 
+QUIET_S = 10        # a longer wait is explained
+
+
+class Delay(NamedTuple):
+    """Says in complete sentences what is still missing, and for how long that is acceptable."""
+
+    patience_s: float
+    faults: list[str]
+
+
+NO_DELAY = Delay(0, [])
+
+
+class Overdue(Failure):
+    """A wait has timed out.  Unless the command has better advice, main says how to continue."""
+
+
+def wait(what: str, look: Callable[[], Delay]) -> bool:
+    """Waits until there are no faults, and returns whether there were any.
+
+    `what` begins the message if some remain.  Each value of `patience_s` is a time budget of its
+    own, so that a state which alternates between two delays also ends the wait.
+    """
+    spent: dict[float, float] = {}
+    told: list[str] = []
+    began = last = told_at = time.monotonic()
+    while (delay := look()).faults:
+        now = time.monotonic()
+        spent[delay.patience_s] = spent.get(delay.patience_s, 0) + now - last
+        last = now
+        if spent[delay.patience_s] > delay.patience_s:
+            total_s = sum(min(budget, used) for budget, used in spent.items())
+            raise Overdue("\n".join([f"{what} in {total_s:.0f} s.", *delay.faults]))
+        if now - told_at > QUIET_S and delay.faults != told:
+            told, told_at = delay.faults, now
+            with suppress(OSError):
+                print(f"Note: Still waiting. {' '.join(delay.faults)}", flush=True)
+        time.sleep(min(1, 0.1 + (now - began) / 10))
+    return bool(spent)
+
 
 def until(seconds: float, what: str, faults_find: Callable[[], list[str]]) -> None:
-    """Waits until there are no faults.  `what` begins the message if some remain."""
-    began = time.monotonic()
-    while faults := faults_find():
-        waited = time.monotonic() - began
-        if waited > seconds:
-            raise Failure("\n".join([f"{what} in {seconds:.0f} s.", *faults]))
-        time.sleep(min(1, 0.1 + waited / 10))
+    """A wait with only one kind of delay."""
+    wait(what, lambda: Delay(seconds, faults_find()))

@@ -13,12 +13,12 @@ from xml.etree.ElementTree import Element
 
 from .. import Failure
 from ..common.checks import Check
+from ..common.waiting import Delay, wait
 from ..host import Host, Unreachable, call_all
 from ..judge import Danger
 from ..run import Run, say
 from . import pacemaker
 from .drbd_volumes import Prospect, Volume, volumes_read
-from .workload import Delay, _await
 
 PATIENCE_S = {Prospect.RESYNC: 1800, Prospect.CONNECTION: 60}
 CONTINUE = "No other node with this data may leave until 'drbdadm status' shows it as UpToDate."
@@ -100,7 +100,7 @@ def disks_await(run: Run, returned: list[Host], members: Collection[Host], may_f
     try:
         if look().faults:
             run.step("wait until DRBD is UpToDate", returned)
-            _await("DRBD has not become UpToDate", look)
+            wait("DRBD has not become UpToDate", look)
     except Unreachable:
         raise
     except Failure as error:

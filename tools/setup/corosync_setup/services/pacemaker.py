@@ -4,14 +4,15 @@
 from __future__ import annotations
 
 import shlex
-from typing import Any
+import time
+from typing import Any, Callable, Collection
 from xml.etree import ElementTree
 
 from .. import Failure
 from ..common.checks import Check, Refusal
 from ..common.cib import forgetting, xml_read
 from ..common.fencing import TRUE
-from ..common.waiting import until
+from ..common.waiting import NO_DELAY, Delay, until, wait
 from ..host import Host, Unreachable, call_all
 from ..run import Run, names
 from ..settings import Node
@@ -22,11 +23,26 @@ STOP_PATIENCE_S = 1800
 PATIENCE_S = 300
 NOTICE_S = 5
 START_S = 30
+DETAIL_S = 5        # after this time, a wait for a transition also reads the status
+RUNNING, ENDED = ("active", "activating"), ("inactive", "failed")
+
+
+def _states(hosts: list[Host]) -> dict[Host, str]:
+    """Administrators and systemd also start and stop Pacemaker, so no answer is ever stored."""
+    return dict(zip(hosts, call_all(hosts, "pacemaker_state")))
 
 
 def running(hosts: list[Host]) -> list[Host]:
-    """Returns the hosts on which Pacemaker ran when the command began, or was started by it."""
-    return [host for host in hosts if host.pacemaker]
+    """Returns the hosts on which Pacemaker runs now, or is about to start."""
+    return [host for host, state in _states(hosts).items() if state in RUNNING]
+
+
+def runs(host: Host) -> bool:
+    return host.call("pacemaker_state") in RUNNING
+
+
+def has_ended(host: Host) -> bool:
+    return host.call("pacemaker_state") in ENDED
 
 
 def cib(host: Host) -> ElementTree.Element:
@@ -53,7 +69,7 @@ def status(host: Host) -> Resources:
 
 def stopping(hosts: list[Host]) -> list[Host]:
     """Pacemaker is not active there, but still has resources, and writes its CIB."""
-    return [host for host in hosts if host.call("pacemaker_state") == "deactivating"]
+    return [host for host, state in _states(hosts).items() if state == "deactivating"]
 
 
 def stop_obstacle(host: Host) -> str | None:
@@ -70,64 +86,107 @@ def start_obstacle(host: Host) -> str | None:
                         "See 'journalctl -u sbd' there.", *said])
 
 
-def _states_await(hosts: list[Host], *final: str) -> None:
-    def faults() -> list[str]:
-        if obstacles := list(filter(None, map(stop_obstacle, hosts))):
-            raise Failure("\n".join(obstacles))
-        return [f"It is {state} on {host.name}." for host in hosts
-                if (state := host.call("pacemaker_state")) not in final]
-
-    until(STOP_PATIENCE_S, "Pacemaker has not stopped", faults)
+def _stop_delay(hosts: list[Host], *final: str) -> Delay:
+    if obstacles := list(filter(None, map(stop_obstacle, hosts))):
+        raise Failure("\n".join(obstacles))
+    return Delay(STOP_PATIENCE_S, [f"Pacemaker is {state} on {host.name}."
+                                   for host, state in _states(hosts).items() if state not in final])
 
 
 def stop(run: Run, hosts: list[Host]) -> None:
     run.do("stop Pacemaker", hosts, ("pacemaker_service", "stop"), ("pacemaker_service", "start"))
+    run.managers.difference_update(hosts)
     if not run.dry:
-        _states_await(hosts, "inactive", "failed")
+        wait("Pacemaker has not stopped", lambda: _stop_delay(hosts, *ENDED))
 
 
 def stops_await(run: Run, hosts: list[Host]) -> None:
     """Waits for the stops that are under way, which may be part of a restart."""
     hosts = run.step("wait until Pacemaker has stopped", stopping(hosts))
-    _states_await(hosts, "inactive", "failed", "active")
+    wait("Pacemaker has not stopped", lambda: _stop_delay(hosts, *ENDED, "active"))
 
 
 def start(run: Run, hosts: list[Host]) -> None:
     run.do("start Pacemaker", hosts, ("pacemaker_service", "start"))
-    for host in hosts:
-        host.pacemaker = True
+    run.managers.update(hosts)
 
 
-def controllers(hosts: list[Host]) -> dict[Host, str]:
-    """Returns the states of the controllers, and fails if Pacemaker has ended on a host."""
-    states = dict(zip(hosts, call_all(hosts, "pacemaker_controller")))
-    if ended := [host for host in hosts if not states[host] and host.call("pacemaker_has_ended")]:
+def _controllers(hosts: list[Host], needed: Collection[Host]) -> dict[Host, str]:
+    """Returns the states of the controllers.  One that is stopping may still be the DC."""
+    units = _states(hosts)
+    if ended := [host for host in hosts if host in needed and units[host] in ENDED]:
         raise Failure("\n".join(filter(None, map(start_obstacle, ended)))
                       or f"Pacemaker has ended on {names(ended)}. 'journalctl -u pacemaker' there "
                       "shows the reason.")
-    return states
+    if not any(state in RUNNING for state in units.values()):
+        return {}
+    asked = [host for host in hosts if units[host] not in ENDED]
+    return {host: state for host, state in zip(asked, call_all(asked, "pacemaker_controller"))
+            if state or units[host] in RUNNING}
 
 
-def unrest(states: dict[Host, str]) -> list[str]:
+def _unrest(states: dict[Host, str]) -> list[str]:
     """Describes the controllers, unless they have one DC, which is idle."""
     if [state for state in states.values() if state != "S_NOT_DC"] == ["S_IDLE"]:
         return []
-    return [f"{host.name} is in {state or 'no state'}." for host, state in states.items()]
+    return [f"Pacemaker on {host.name} is in {state or 'no state'}."
+            for host, state in states.items()]
+
+
+def rest_await(what: str, hosts: list[Host], needed: Collection[Host] = (),
+               judge: Callable[[Host], Delay] = lambda coordinator: NO_DELAY,
+               awaits_fences: bool = True) -> bool:
+    """Waits until the Pacemakers of these hosts have one DC, which is idle and satisfies `judge`.
+
+    Each look asks afresh where Pacemaker runs, and fails if it has ended on a `needed` host.
+    Returns whether there was anything to wait for.
+    """
+    began = time.monotonic()
+
+    def transition_delay(coordinator: Host, faults: list[str]) -> Delay:
+        if time.monotonic() - began < DETAIL_S:
+            return Delay(STOP_PATIENCE_S, faults)
+        now = status(coordinator)
+        if now.unclean and not awaits_fences:
+            return NO_DELAY
+        actions = [*(f"fencing {node}" for node in sorted(now.unclean)), *now.actions]
+        return Delay(STOP_PATIENCE_S, faults + [f"Pacemaker is {each}." for each in actions])
+
+    def look() -> Delay:
+        states = _controllers(hosts, needed)
+        by_state = {state: host for host, state in states.items()}
+        if "S_TRANSITION_ENGINE" in by_state:
+            return transition_delay(by_state["S_TRANSITION_ENGINE"], _unrest(states))
+        if not states or _unrest(states):
+            return Delay(PATIENCE_S, _unrest(states))
+        return judge(by_state["S_IDLE"])
+
+    return wait(what, look)
+
+
+def is_idle(coordinator: Host) -> bool:
+    return bool(coordinator.call("pacemaker_controller") == "S_IDLE")
 
 
 def settle(run: Run, hosts: list[Host]) -> None:
     """Waits until these hosts, which must be all that run Pacemaker, have joined and are idle."""
     hosts = run.step("wait until Pacemaker is idle", hosts)
-    until(PATIENCE_S, "Pacemaker has not come to rest", lambda: unrest(controllers(hosts)))
+    rest_await("Pacemaker has not come to rest", hosts, needed=hosts)
+
+
+def unmanaged(host: Host) -> list[str]:
+    """Returns the resources that would go on running there after Pacemaker's stop."""
+    return list(_call(host, "pacemaker_unmanaged"))
 
 
 def vacate(run: Run, hosts: list[Host]) -> None:
     """Stops Pacemaker, so that the resources move to other nodes."""
-    for host in running(hosts):
-        if left := host.call("pacemaker_unmanaged"):
+    managers = running(hosts)
+    for host in managers:
+        if left := unmanaged(host):
             raise Refusal(Check.UNMANAGED_RESOURCE, host.call("pacemaker_blocked")
                           or f"{second_copy(left, host.name)} End the maintenance first.")
-    stop(run, running(hosts))
+    stop(run, managers)
 
 
 def disable(run: Run, hosts: list[Host]) -> None:
@@ -135,22 +194,36 @@ def disable(run: Run, hosts: list[Host]) -> None:
            ("pacemaker_service", "disable"))
 
 
-def _cib_call(run: Run, host: Host, request: str, *arguments: object) -> Any:
-    """Waits for a stopping Pacemaker, which overwrites the CIB, and for a starting one."""
+def _call(host: Host, request: str, *arguments: object,
+          obstacle: Callable[[], Delay] = lambda: NO_DELAY) -> Any:
+    """Repeats the request, because Pacemaker answers only some seconds after its start."""
     answers = []
 
-    def faults() -> list[str]:
-        stops_await(run, [host])
+    def look() -> Delay:
+        if (delay := obstacle()).faults:
+            return delay
         try:
             answers.append(host.call(request, *arguments))
         except Unreachable:
             raise
         except Failure as error:
-            return [str(error)]
-        return []
+            return Delay(START_S, [str(error)])
+        return NO_DELAY
 
-    until(START_S, f"Pacemaker has not answered on {host.name}", faults)
+    wait(f"Pacemaker has not answered on {host.name}", look)
     return answers[0]
+
+
+def _cib_call(run: Run, host: Host, request: str, *arguments: object) -> Any:
+    """Also waits for a stopping Pacemaker, which overwrites the CIB.  That has its own timeout."""
+    awaited: list[Host] = []
+
+    def stop_delay() -> Delay:
+        if not awaited:
+            awaited.extend(run.step("wait until Pacemaker has stopped", stopping([host])))
+        return _stop_delay(awaited, *ENDED, "active")
+
+    return _call(host, request, *arguments, obstacle=stop_delay)
 
 
 def forget(run: Run, hosts: list[Host], node: Node) -> None:
@@ -170,8 +243,9 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
                 found.append(f"{host.name} still lists it.")
         return found
 
-    line = shlex.join(forgetting(bool(running(hosts)), node.id, node.names[0]))
-    is_alone = len(running(hosts)) < 2
+    managers = running(hosts)
+    line = shlex.join(forgetting(bool(managers), node.id, node.names[0]))
+    is_alone = len(managers) < 2
     try:
         until(NOTICE_S if is_alone else PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}",
               faults)

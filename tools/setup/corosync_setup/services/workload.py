@@ -5,9 +5,11 @@ from __future__ import annotations
 
 import functools
 import time
-from typing import Any, Callable, Collection, Mapping, NamedTuple
+from contextlib import contextmanager
+from typing import Any, Collection, Iterator, Mapping
 
 from ..common.checks import Check, Refusal
+from ..common.waiting import NO_DELAY, Delay, Overdue, wait
 from ..host import Host, call_all
 from ..judge import Danger
 from ..run import Run, say
@@ -19,18 +21,10 @@ WORK_S = pacemaker.STOP_PATIENCE_S      # a resource is starting, or a replica f
 PROGRAM_S = 60      # a replica reconnects, or its program starts again
 GIVEN_UP_S = 2      # Pacemaker can be idle for a moment before it reacts to a failure
 CURRENT_S = 2       # an older observation is repeated before a node leaves
-QUIET_S = 10        # a longer wait is explained
 
 
 class ForecastError(Exception):
     """crm_simulate has failed."""
-
-
-class Delay(NamedTuple):
-    """What is still missing, and for how long that is acceptable."""
-
-    patience_s: int
-    faults: list[str]
 
 
 def _names(members: Mapping[int, Host]) -> dict[int, str]:
@@ -44,22 +38,12 @@ def _groups(members: Mapping[int, Host], answers: list[Any]) -> dict[str, Group]
     return {group.name: group for group in sorted(groups, key=lambda group: len(group.ready))}
 
 
-def _await(what: str, look: Callable[[], Delay]) -> None:
-    """Each kind of delay has its own time budget, so a restart loop also ends the wait."""
-    spent: dict[int, float] = {}
-    told: list[str] = []
-    began = last = told_at = time.monotonic()
-    while (delay := look()).faults:
-        now = time.monotonic()
-        if spent.setdefault(delay.patience_s, 0) > delay.patience_s:
-            raise Refusal(Check.RECOVERY,
-                          "\n".join([f"{what} in {now - began:.0f} s.", *delay.faults]))
-        if now - told_at > QUIET_S and delay.faults != told:
-            told, told_at = delay.faults, now
-            say(f"Note: Still waiting. {' '.join(delay.faults)}")
-        spent[delay.patience_s] += now - last
-        last = now
-        time.sleep(min(1, 0.1 + (now - began) / 10))
+@contextmanager
+def _recovering() -> Iterator[None]:
+    try:
+        yield
+    except Overdue as error:
+        raise Refusal(Check.RECOVERY, str(error)) from None
 
 
 class Workload:
@@ -71,9 +55,7 @@ class Workload:
         self.expected_resources, self.expected_groups = self.resources, self.groups
 
     def _observe(self) -> None:
-        for host in self.members.values():
-            host.send("workload", host.pacemaker)
-        answers = [host.answer() for host in self.members.values()]
+        answers = call_all(list(self.members.values()), "workload", True)
         self.observed_at = time.monotonic()
         self.groups: dict[str, Group] = _groups(self.members, answers)
         # A Pacemaker that has not joined yet knows of no running resource.
@@ -116,8 +98,7 @@ class Workload:
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
         """Returns the new dangers if these nodes are away at the same time."""
         assert kind in ("restart", "stop", "remove")
-        is_in_use = self.expected_resources or self.expected_groups or self.unchecked
-        if is_in_use and time.monotonic() - self.observed_at > CURRENT_S:
+        if time.monotonic() - self.observed_at > CURRENT_S:
             self._observe()
         found = list(self.unchecked)
         if self.resources:
@@ -140,32 +121,33 @@ class Workload:
         self.expected_resources = self.resources
 
     def recovery_await(self, run: Run, members: Mapping[int, Host], is_whole: bool) -> None:
-        """Waits for Pacemaker on the members where it ran, or where pacemaker.start() started it.
+        """Waits for Pacemaker on the members where it runs, or where the command has started it.
 
         With `is_whole`, all nodes are back, and everything that ran before must run again.
         """
-        managers = {number: host for number, host in members.items() if host.pacemaker}
-        if run.step("wait until Pacemaker is idle", list(managers.values())):
-            _await("Pacemaker's resources have not recovered",
-                   lambda: self._resources_look(managers, is_whole))
+        hosts = list(members.values())
+        managers = run.managers.union(pacemaker.running(hosts))
+        if run.step("wait until Pacemaker is idle", [host for host in hosts if host in managers]):
+            with _recovering():
+                pacemaker.rest_await(
+                    "Pacemaker's resources have not recovered", hosts, run.managers,
+                    lambda coordinator: self._resources_look(members, coordinator, is_whole))
         self.members.update(members)
         if is_whole and any(group.ready for group in self.expected_groups.values()):
-            if run.step("wait until the replicas are ready", list(members.values())):
-                _await("The replicas have not recovered", lambda: self._groups_look(members))
+            if run.step("wait until the replicas are ready", hosts):
+                with _recovering():
+                    wait("The replicas have not recovered", lambda: self._groups_look(members))
 
-    def _resources_look(self, managers: Mapping[int, Host], is_whole: bool) -> Delay:
-        hosts = list(managers.values())
-        states = pacemaker.controllers(hosts)
-        if unrest := pacemaker.unrest(states):
-            is_working = "S_TRANSITION_ENGINE" in states.values()
-            return Delay(WORK_S if is_working else pacemaker.PATIENCE_S, unrest)
-        coordinator = next(host for host in hosts if states[host] == "S_IDLE")
+    def _resources_look(self, members: Mapping[int, Host], coordinator: Host, is_whole: bool
+                        ) -> Delay:
         now = pacemaker.status(coordinator)
-        unseen = [f"Pacemaker does not list {host.name} as online."
-                  for number, host in managers.items() if not now.is_online(number)]
+        offline = [host for number, host in members.items() if not now.is_online(number)]
+        if unseen := pacemaker.running(offline):
+            return Delay(pacemaker.PATIENCE_S,
+                         [f"Pacemaker does not list {host.name} as online." for host in unseen])
         # A node may have joined between the two questions.
-        if faults := unseen or pacemaker.unrest(pacemaker.controllers([coordinator])):
-            return Delay(pacemaker.PATIENCE_S, faults)
+        if not pacemaker.is_idle(coordinator):
+            return Delay(pacemaker.PATIENCE_S, ["Pacemaker has begun another transition."])
         before = self.expected_resources or now
         missing = now.unrecovered(before)
         if missing and is_whole:
@@ -177,7 +159,7 @@ class Workload:
         self.resources, self.observer = now, coordinator
         if is_whole:
             self.expected_resources = now
-        return Delay(0, [])
+        return NO_DELAY
 
     def _groups_look(self, members: Mapping[int, Host]) -> Delay:
         groups = _groups(members, call_all(list(members.values()), "workload", False))

@@ -45,7 +45,7 @@ def _unloaded(file: Settings, loaded: Settings, nodes: Collection[int]) -> str |
 
 def renaming_check(plan: Plan, loaded: Settings, file: Settings) -> None:
     """Pacemaker cannot tell which of two names with the same id is the node."""
-    is_managed = any(host.pacemaker for host in plan.members(plan.present).values())
+    is_managed = any(plan.state.machines[number].manages for number in plan.members(plan.state))
     known = {node.id: node.names[0] for node in loaded.nodes if "name" in node.keys}
     renamed = [node for node in file.nodes if known.get(node.id) not in (None, node.names[0])]
     with plan.options.checking(Check.RENAMED_NODE):
@@ -64,7 +64,8 @@ class Join(Step):
         self.starting = {number: host for number, host in hosts.items() if not host.active}
         self.file = self.files.get(min(hosts), plan.cluster.own)
         self.heirs: frozenset[int] = frozenset()
-        is_used = any(host.pacemaker for host in plan.members(plan.present).values())
+        self.paused: list[Host] = []    # prepare() has stopped Pacemaker there
+        is_used = any(plan.state.machines[number].manages for number in plan.members(plan.state))
         self.managers = [number for number in hosts
                          if (facts := plan.cluster.found[number].fencing()) and facts.installed
                          and (is_used or facts.configured or facts.enabled)]
@@ -186,16 +187,16 @@ class Join(Step):
         """Pacemakers that only wait for quorum stop, and start again with the others."""
         if not self._may_fence_slowest(plan.state):
             return
-        waiting = {number: host for number, host in self._peers(plan).items() if host.pacemaker}
+        waiting = {number: host for number, host in self._peers(plan).items()
+                   if pacemaker.runs(host)}
         if not waiting or not (resources := plan.workload.resources):
             return
         if any(each.running or each.blocked for each in resources.all.values()):
             say("Warning: Pacemaker runs resources without quorum, so it is not stopped. It "
                 "fences a node that joins only after quorum has returned.")
             return
-        pacemaker.vacate(plan.run, list(waiting.values()))
-        for host in waiting.values():
-            host.pacemaker = False
+        self.paused = list(waiting.values())
+        pacemaker.vacate(plan.run, self.paused)
         self.managers = sorted({*self.managers, *waiting})
 
     def act(self, plan: Plan) -> None:
@@ -203,8 +204,8 @@ class Join(Step):
         hosts = list(self.starting.values())
         plan.run.do("start corosync", hosts, ("start",))
         until(pacemaker.STOP_PATIENCE_S, "corosync has not started", lambda: [
-            f"It waits on {host.name}." for host, units in zip(hosts, call_all(
-                hosts, "restart_units")) if units["corosync"]["Job"]])
+            f"The start of corosync is pending on {host.name}." for host, units in zip(
+                hosts, call_all(hosts, "restart_units")) if units["corosync"]["Job"]])
 
     def _strays_stop(self, plan: Plan) -> list[str]:
         """A daemon outside the cluster could get a second quorum.  Returns what remains to say."""
@@ -216,7 +217,7 @@ class Join(Step):
                 lines += filter(None, [pacemaker.start_obstacle(host)])
             elif not peers or not peers.isdisjoint(members):
                 continue
-            elif host.call("pacemaker_has_ended"):
+            elif pacemaker.has_ended(host):
                 plan.run.do("stop corosync", [host], ("service", "stop"))
                 lines.append(f"corosync on {host.name} was stopped, because it has not joined.")
             else:
@@ -239,7 +240,9 @@ class Join(Step):
         if self.file.has_device:
             run.do(f"start {QDEVICE}", hosts, ("device_service", "start"))
         workload = plan.workload if self.managers else None
-        pacemaker.start(run, [plan.hosts[n] for n in self.managers if not plan.hosts[n].pacemaker])
+        managers = [plan.hosts[number] for number in self.managers]
+        pacemaker.start(run, [host for host in managers
+                              if host in self.paused or not pacemaker.runs(host)])
         if any(machine.device_votes for machine in plan.before.machines.values()):
             qdevice.votes_await(run, hosts)
         if plan.state.has_quorum:

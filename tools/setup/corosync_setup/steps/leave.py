@@ -24,13 +24,13 @@ OPEN_VOTES = ("The members have not all loaded the same votes from their files, 
 def _harm_check(host: Host) -> None:
     """Refuses if the node would be fenced or would reset itself when its daemon stops."""
     active = units.active(host)
-    unmanaged = host.pacemaker and host.call("pacemaker_unmanaged")
+    unmanaged = pacemaker.unmanaged(host)
     if unmanaged and "sbd" in active:
         raise Refusal(Check.UNMANAGED_RESOURCE, host.call("pacemaker_blocked")
                       or f"sbd would reset {host.name}, because Pacemaker does not manage "
                       f"{', '.join(unmanaged)} now. End the maintenance first.")
     lockspaces = host.call("restart_lockspaces")
-    if lockspaces and (unmanaged or not host.pacemaker
+    if lockspaces and (unmanaged or not pacemaker.runs(host)
                        or pacemaker.cib(host).find(".//primitive[@type='controld']") is None):
         raise Refusal(Check.DLM_LOCKSPACES,
                       f"dlm would have {host.name} fenced, because Pacemaker does not release its "
@@ -68,6 +68,8 @@ class Leave(Step):
         return [vacated, vacated.changed(known, is_member=False)]
 
     def check(self, plan: Plan, before: Picture) -> None:
+        if self.is_judged:
+            plan.rest_await()
         for host in self.hosts.values():
             _harm_check(host)
 

@@ -13,11 +13,12 @@ from dataclasses import replace
 from typing import Collection, Mapping
 
 from ..cluster import Cluster, dangers_check, unaccepted
-from ..common.checks import Check, offer
-from ..common.waiting import until
+from ..common.checks import Check, Refusal, offer
+from ..common.waiting import Overdue, until
 from ..host import Host
 from ..judge import Danger, Picture, weigh
 from ..run import Run
+from ..services import pacemaker
 from ..services.workload import Workload
 from ..settings import Settings
 
@@ -60,6 +61,7 @@ class Plan:
         self.current_until = time.monotonic() + CURRENT_S
         self.checked: list[Step] = []
         self.confirmed: tuple[Step, ...] = ()
+        self.has_rested = False
         self.launched: list[Host] = []      # a Load has started their quorum device
         # What each running daemon uses, also one outside the cluster.
         self.in_use: dict[int, Settings] = {
@@ -72,6 +74,25 @@ class Plan:
     @functools.cached_property
     def workload(self) -> Workload:
         return Workload(self.members(self.present))
+
+    def rest_await(self) -> None:
+        """Waits once, so that the checks do not judge a Pacemaker that is still changing.
+
+        A fence may never succeed, and the checks have their own verdict on it.
+        """
+        check, members = Check.BUSY_PACEMAKER, self.members(self.state)
+        is_managed = any(self.state.machines[number].manages for number in members)
+        if self.has_rested or not is_managed or self.options.accepts(check):
+            return
+        self.has_rested = True
+        try:
+            has_waited = pacemaker.rest_await("Pacemaker has not come to rest",
+                                              list(members.values()), awaits_fences=False)
+        except Overdue as error:
+            raise Refusal(check, f"{error}\nNothing was changed. Run the same command again when "
+                          f"Pacemaker is idle. {offer(check)} skips this wait.") from None
+        if has_waited:
+            self.state = self._observe()
 
     def _walk(self, state: Picture, steps: Collection[Step]) -> tuple[list[Picture], list[Danger]]:
         pictures, dangers = [state], []

@@ -38,7 +38,7 @@ class Restart(Join):
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
         after = self.pictures(before)[-1]
         missing = ", ".join(each.name for each in after.machines.values() if not each.is_member)
-        is_alone = pacemaker.running(list(plan.members(after).values())) == [self.host]
+        is_alone = {n for n in plan.members(after) if after.machines[n].manages} == {*self.hosts}
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
         if missing and is_alone:
             found.append(Danger("restart that fences", f"Pacemaker runs only on {self.host.name}, "
@@ -48,6 +48,7 @@ class Restart(Join):
     def act(self, plan: Plan) -> None:
         assert self in plan.confirmed
         host, active = self.host, units.active(self.host)
+        has_pacemaker = "pacemaker" in active
 
         def jobs() -> list[str]:
             busy = {name: unit["ActiveState"] for name, unit in host.call("restart_units").items()
@@ -64,10 +65,11 @@ class Restart(Join):
                     for name in missing]
 
         plan.run.do(f"restart {', '.join(active)}", [host], ("restart",))
+        plan.run.managers.update([host] * has_pacemaker)
         try:
             until(pacemaker.STOP_PATIENCE_S, f"{host.name} has not restarted", jobs)
         except Unreachable as error:
-            raise Failure("\n".join([str(error), *[MAYBE_FENCED] * host.pacemaker])) from None
+            raise Failure("\n".join([str(error), *[MAYBE_FENCED] * has_pacemaker])) from None
         until(RECOVERY_S, f"{host.name} has not come back", stopped)
 
     def verify(self, plan: Plan) -> None:

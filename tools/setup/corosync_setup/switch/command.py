@@ -58,7 +58,8 @@ class Switch:
 
     @property
     def pacemakers(self) -> list[Host]:
-        return [host for host in self.all if host.pacemaker or PACEMAKER in self.units[host]]
+        return [host for host in self.all
+                if host in self.survey.managers or PACEMAKER in self.units[host]]
 
     @property
     def absent(self) -> str:
@@ -68,7 +69,7 @@ class Switch:
         hosts = self.run.step(text, hosts)
         for host in hosts:
             host.send(request[0], *request[1:],
-                      sorted({*self.units[host], *[PACEMAKER] * host.pacemaker}))
+                      sorted({*self.units[host], *[PACEMAKER] * (host in self.survey.managers)}))
         for host in hosts:
             host.answer()
 

@@ -126,6 +126,8 @@ class Survey:
         self.hosts, self.errors = reach_all(options, local, self.own.nodes)
         self.all = list(self.hosts.values())
         self.facts = dict(zip(self.all, call_all(self.all, "switch_facts")))
+        # The switch stops Pacemaker, and has to start it again on these hosts.
+        self.managers = pacemaker.running(self.all)
         self.journal = next((Journal.read(host, facts["journal"])
                              for host, facts in self.facts.items() if facts["journal"]), None)
         _refuse([str(e) for e in self.errors.values() if not isinstance(e, Unreachable)])
@@ -211,7 +213,8 @@ class Survey:
         if all(view["members"] == sorted(self.hosts) for view in views.values()):
             return
         facts = {host: self.found[node].fencing() or Fencing() for node, host in self.hosts.items()}
-        if stopped := [host for host in self.all if facts[host].installed and not host.pacemaker]:
+        if stopped := [host for host in self.all
+                       if facts[host].installed and host not in self.managers]:
             say(f"Note: Pacemaker stays stopped on {names(stopped)}.")
         # The tools of one implementation get no answer from a running daemon of the other.
         known = [host for host in self.all if views[host]["members"]]
@@ -239,7 +242,7 @@ class Survey:
         quorate = [host for host in self.all if views[host]["quorate"]]
         # The setting of a partition with quorum comes last, and so it counts.
         for node, host in sorted(self.hosts.items(), key=lambda pair: pair[1] in quorate):
-            if host.pacemaker:
+            if pacemaker.runs(host):
                 cib = pacemaker.cib(host)
                 reasons += of_pacemaker(cib, set().union(*journal.units.values()))
                 journal.maintenance = maintenance.setting(cib)
