@@ -19,6 +19,7 @@ unit_scripts += test/unit/test_witness_tool.sh
 unit_scripts += test/unit/test_setup_drbd.py
 EXTRA_DIST += test/unit/setup_drbd.states
 unit_scripts += test/unit/test_setup_workload.py test/unit/test_setup_checks.py
+unit_scripts += test/unit/test_setup_advice.py
 EXTRA_DIST += test/unit/crm_mon test/unit/explain
 TESTS += $(unit_scripts)
 EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \

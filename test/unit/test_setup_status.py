@@ -179,6 +179,59 @@ class Warnings(unittest.TestCase):
             self.assertEqual(fencing.watchdog_s(f"SBD_WATCHDOG_TIMEOUT={text}"), seconds)
 
 
+def tested(**fields: object) -> Programs:
+    return {"-t -c": (0, json.dumps({**TESTED, **fields}))}
+
+
+class Advice(unittest.TestCase):
+    THREE: Programs = {"quorumtool": (0, "Quorate: Yes\nMembership information\n"
+                                      " 1 1 NR a\n 2 1 NR b\n 3 1 NR c\n")}
+
+    def test_an_edit_is_loaded_by_a_command_with_checks(self) -> None:
+        for need, command in ("reload", "sync"), ("restart", "restart"):
+            said = Pair({}).with_both(tested(changes={"totem.token": need}))
+            self.assertIn(f"n1 has not loaded totem.token. Run: corosync-setup {command}", said)
+
+    def test_a_file_that_lacks_a_member_is_a_danger(self) -> None:
+        said = Pair({}).with_both({**self.THREE, **tested(changes={"nodelist.node.2": "reload"})})
+        self.assertRegex(said, "^warning .*lacks the member node 3.*would fence.*sync --from n1")
+        self.assertNotRegex(said, "has not loaded [^ ]* Run")
+
+    def test_a_member_that_no_file_lists_is_visited(self) -> None:
+        pair, found = Pair({}), findings.Findings()
+        for line in pair.lines(self.THREE):
+            found.take(line)
+        visitor = Mock(local=found, deadline=0, options=Mock(wait=5))
+        visitor.parsed = {found.text("file"): Mock(exception=lambda: None,
+                                                   result=lambda: pair.file)}
+        self.assertEqual([node.names[0] for node in census.Census._nodes_of(visitor, found)],
+                         ["n1", "n2", "c"])
+
+    def test_the_dangers_of_an_unloaded_edit_are_named(self) -> None:
+        pair, loaded = Pair({"quorum.expected_votes": "1"}), Pair({}).programs["--print"]
+        assert loaded
+        with patch.object(survey.loaded, "read", lambda *_: ("totem {\n}\n", loaded[1])):
+            said = pair.with_both(tested(changes={"quorum.expected_votes": "reload"}))
+        self.assertRegex(said, "Loading the files would lead to this: .*two partitions")
+        self.assertNotIn("corosync-setup sync", said)
+
+    def test_stopped_services_are_started_by_the_command(self) -> None:
+        pair, down = Pair({}), {"quorumtool": (1, ""), "cfgtool": (1, ""), "exe -v": (127, "")}
+        self.assertIn("n2 has no daemon. Run: corosync-setup start n1 n2", pair.with_both(down))
+        self.assertIn("stopped on n2. Run: corosync-setup start n2",
+                      pair.report({2: pair.lines(STOPPED)}))
+
+    def test_on_proxmox_only_the_danger_is_named(self) -> None:
+        edited = tested(changes={"totem.token": "reload"})
+        for keys, changed, danger in (({}, edited, "n2 has not loaded totem.token."),
+                                      ({}, {**self.THREE, **edited}, "lacks the member"),
+                                      ({"quorum.expected_votes": "1"}, {}, "two partitions")):
+            with patch.object(survey.os, "listdir", lambda _: ["pve"]):
+                said = Pair(keys).with_both(changed)
+            self.assertIn(danger, said)
+            self.assertNotRegex(said, "corosync-|Run|Restore")
+
+
 class Waits(unittest.TestCase):
     def setUp(self) -> None:
         self.end = threading.Event()

@@ -121,8 +121,10 @@ dist_setupstatus_DATA = \
 	tools/setup/corosync_setup/status/command.py \
 	tools/setup/corosync_setup/status/failover.py \
 	tools/setup/corosync_setup/status/failover_screen.py \
+	tools/setup/corosync_setup/status/proxmox.py \
 	tools/setup/corosync_setup/status/silences.py \
 	tools/setup/corosync_setup/status/unchecked.py \
+	tools/setup/corosync_setup/status/unloaded.py \
 	tools/setup/corosync_setup/status/verdict.py
 
 setupstepsdir = $(setupmodulesdir)/steps

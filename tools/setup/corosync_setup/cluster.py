@@ -28,8 +28,8 @@ from .settings import Node, Settings
 
 SURVEY_S = 60
 MEMBERS_FILE = "last-members"
-NO_QUORUM = ("The cluster has no quorum. Start the missing nodes first. If they run but have "
-             "missed a change, run 'corosync-setup sync'.")
+NO_QUORUM = ("The cluster has no quorum. Start the missing nodes first, with 'corosync-setup "
+             "start'. If they run but have missed a change, run 'corosync-setup sync'.")
 State = tuple[list[int], bool]      # the members, and whether they have quorum
 
 
@@ -133,7 +133,8 @@ class Cluster:
         members, quorate = self.partition()
         if not members:
             hosts = list(self.hosts.values())
-            raise Failure(f"corosync does not run on {names(hosts)}. Start it first.")
+            raise Failure(f"corosync does not run on {names(hosts)}. First run: "
+                          + self.options.line("start", *(host.name for host in hosts)))
         if needs_quorum and not quorate:
             raise Refusal(Check.INQUORATE, NO_QUORUM)
         return {number: host for number, host in self.hosts.items() if number in members}

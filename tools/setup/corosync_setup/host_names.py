@@ -95,4 +95,5 @@ def start_check(files: Files, running: Collection[int], starting: Collection[int
                 raise Failure(f"{files[number].host.name} would look for {name} at "
                               f"{views[number][end][0]}, but that node uses {used}. Put the right "
                               "addresses into the node list with 'corosync-setup set'. If just "
-                              "that name has moved, a restart of that node alone also helps.")
+                              "that name has moved, you can also run 'corosync-setup restart "
+                              f"{files[owner].host.name}'.")

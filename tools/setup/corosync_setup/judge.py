@@ -253,7 +253,7 @@ def _shorter_or(picture: Picture, key: str, most_ms: int, other: str) -> str:
 def _shorter_device_or(picture: Picture, watchdog_s: int, other: str) -> str:
     times = None if picture.has_outdated_sbd else device_times_ms(watchdog_s)
     return ("Run 'corosync-setup set quorum.device.timeout={} quorum.device.sync_timeout={}', and "
-            "restart corosync-qdevice on each node.".format(*times) if times else other)
+            "run 'corosync-setup restart'.".format(*times) if times else other)
 
 
 def _of_sbd(picture: Picture) -> Iterator[Danger]:
@@ -402,7 +402,8 @@ def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
     managers = [m for m in picture.machines.values() if m.is_member and m.manages]
     if picture.has_resources and all(machine.is_standby for machine in managers):
         yield Danger("no place", "No node is left that may run Pacemaker's resources. Start "
-                     "Pacemaker on another node, or end its standby.", Check.NO_PLACE)
+                     "Pacemaker on another node with 'corosync-setup start', or end its standby.",
+                     Check.NO_PLACE)
     fences = managers and picture.fences and picture.has_quorum
     for machine in picture.machines.values() if fences else ():
         if machine.is_reached and machine.is_unclean and not machine.is_member:

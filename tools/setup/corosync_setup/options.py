@@ -56,7 +56,7 @@ class Options(argparse.Namespace):
     """Each argument is an attribute.  A command may change those below before it connects."""
 
     places: Places
-    user: str | None
+    user: str | None = None
     greeting = "begin"
     deadline = math.inf
     host_class = Host

@@ -33,7 +33,7 @@ RESERVED = {
     r"quorum\.device\.net\.(host|port|algorithm)":
         "Use 'corosync-setup device remove', and then 'corosync-setup device add'.",
     r"quorum\.witness(_id)?": "Use 'corosync-setup witness'.",
-    r"uidgid\..*": "Put a file into the directory uidgid.d, and reload.",
+    r"uidgid\..*": "Put a file into uidgid.d on a node, and run 'corosync-setup sync --from NODE'.",
 }
 
 
@@ -119,12 +119,13 @@ def keys_set(options: Options, run: Run) -> str:
         if value is None and not is_read and not Text(cluster.own.text).find(key):
             say(f"Note: The file of this node has no {key}.")
     _apply(cluster, _files_make(cluster, lambda file: changes), run)
-    run.advice += [f"If corosync waits on {host.name} for the old address, run there: systemctl "
-                   "restart corosync" for number, host in cluster.hosts.items()
+    run.advice += [f"If corosync waits on {host.name} for the old address, run: "
+                   f"{options.line('stop', host.name)} && {options.line('start', host.name)}"
+                   for number, host in cluster.hosts.items()
                    if number in options.next_addresses and not host.active]
     if any(key.startswith("quorum.device.") for key in changes):
-        run.advice.append("corosync-qdevice reads its keys when it starts. Run on all nodes, while "
-                          "all are members: systemctl restart corosync-qdevice")
+        run.advice.append("corosync-qdevice reads its keys when it starts. Run: "
+                          + options.line("restart"))
     return "The files have " + ", ".join(f"{key}={value}" if value else f"no {key}"
                                          for key, value in changes.items()) + "."
 

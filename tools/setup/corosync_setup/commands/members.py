@@ -278,7 +278,8 @@ def add(options: Options, run: Run) -> str:
                               "enable sbd && systemctl stop corosync")
         run.advice.append(f"Pacemaker now expects {host.name}, and until then cannot start a "
                           "stopped resource on any node. Install it there, add the machine to the "
-                          "fencing devices, and run there: systemctl enable --now pacemaker")
+                          f"fencing devices, and run: ssh {host.name} systemctl enable pacemaker "
+                          f"&& {options.line('start', host.name)}")
     return f"{host.name} is node {node.id} of the cluster."
 
 
@@ -370,7 +371,8 @@ def remove(options: Options, run: Run) -> str:
             _key_change(plan, rotation)
             run.keep()
         elif file.is_encrypted:
-            say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
+            say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and run: "
+                + options.line("sync"))
         past.leave(run, last_files)
         # A busy controller can miss each request, which must not leave the machine its key and CIB.
         pacemaker.forget(run, hosts, node)

@@ -20,7 +20,7 @@ from ..picture import witnessed
 from ..run import Run, reason, say
 from ..services import pacemaker
 from ..settings import WITNESS, WITNESS_ID, WITNESS_PREFERRED, WITNESS_TIMEOUT, Settings
-from ..steps.load import Load
+from ..steps.load import GONE_FOR_GOOD, Load
 from ..steps.plan import Plan
 from ..witness_state import Content, faults, states
 
@@ -321,7 +321,7 @@ def _remove(options: Options, run: Run) -> str:
         raise Refusal(Check.MINORITY_CHANGE,
                       "Only more than half of the nodes can give up a witness. Start "
                       f"{node_names([node for node in own.nodes if node.id not in running])} "
-                      "first. If one is gone for good, run 'corosync-setup remove --force NODE'.")
+                      f"first. {GONE_FOR_GOOD}")
     new = _without(files, present, options.two_node)
     file = next(iter(new.values()))
     plan.check(Load(new))

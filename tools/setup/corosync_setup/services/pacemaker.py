@@ -252,6 +252,6 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
     except Failure:
         if not is_alone or not running(knowing):
             raise
-        run.advice.append(f"Pacemaker still remembers {node.names[0]}, and may fence it. Run on "
-                          f"{names(running(knowing))}, which restarts the resources: "
-                          f"systemctl restart pacemaker && sleep 30 && {line}")
+        run.advice.append(f"Pacemaker still remembers {node.names[0]}, and may fence it. Run "
+                          f"'corosync-setup restart {names(running(knowing))}', which restarts the "
+                          f"resources. Then run there: {line}")

@@ -6,6 +6,8 @@
     census           the visits of all nodes, within a fixed time
     verdict          the conclusions
     unchecked        the answers that are missing, and why
+    unloaded         the dangers of files that the daemons have not loaded
+    proxmox          the advice that does not work there
     failover         the conclusions of --failover
     failover_screen  their screen
     silences         the longest silences of all nodes

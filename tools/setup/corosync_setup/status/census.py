@@ -73,6 +73,21 @@ class Reader(Agent):
         return file
 
 
+def _members(found: Findings) -> list[Node]:
+    return [Node({"nodeid": str(number), "name": member.address})
+            for number, member in found.view().members.items()]
+
+
+def _unlisted(found: Findings, file: Settings) -> list[Node]:
+    """Returns the members that the file lacks, with the names that the daemon has loaded."""
+    listed = {node.id for node in file.nodes}
+    unlisted = [node for node in _members(found) if node.id not in listed]
+    if not unlisted or "loaded" not in found.answers:
+        return []
+    known = {node.id: node for node in (found.loaded() or file).nodes}
+    return [known.get(node.id, node) for node in unlisted]
+
+
 class Census:
     """Hosts may answer until `deadline`, and their records are read until `end`."""
 
@@ -149,14 +164,13 @@ class Census:
             found.file = self.parsed[text].result()
             if found.file.nodes:
                 is_ours = found is self.local or any(map(found.file.has, self.nodes.values()))
-                return found.file.nodes if is_ours else []
+                return [*found.file.nodes, *_unlisted(found, found.file)] if is_ours else []
         if found is self.local and found.failed("parsed"):
             if "loaded" not in found.answers and has_time:
                 return []
             if (loaded := found.loaded()) and loaded.nodes:
                 return loaded.nodes
-        return [Node({"nodeid": str(number), "name": member.address})
-                for number, member in found.view().members.items()]
+        return _members(found)
 
     def take(self) -> None:
         """This machine may have an outdated list, so the lists of the others count too."""

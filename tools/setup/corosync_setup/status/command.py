@@ -74,7 +74,7 @@ def _report(options: Options) -> Report:
         raise Failure(_why_no_nodes(census.local))
     if census.local.file and census.local.file.is_example:
         raise Failure(NO_CLUSTER)
-    verdict = Verdict(census.nodes, census.found)
+    verdict = Verdict(census.nodes, census.found, options.line)
     report = verdict.report()
     if report["status"] != "ok" and census.local not in census.found.values():
         report["problems"][:0] = _local_name_problems(census.local)

@@ -11,7 +11,7 @@ from .. import judge
 from ..common.fence_delays import Delays
 from ..common.quorum import YES
 from ..findings import Findings
-from . import silences
+from . import proxmox, silences
 from .verdict import Report, Verdict, some
 
 WEEK_S = 7 * 86400
@@ -61,7 +61,7 @@ def seconds(ms: int) -> str:
 
 class Failover:
     def __init__(self, verdict: Verdict, nodes: list[Report]) -> None:
-        self.names, self.found = verdict.names, verdict.found
+        self.names, self.found, self.line = verdict.names, verdict.found, verdict.line
         self.states: Mapping[int, str] = {node["id"]: node["state"] for node in nodes}
         self.picture = verdict.picture
         self.members = [number for number in self.names if number in verdict.view.members]
@@ -210,12 +210,15 @@ class Failover:
             default=0)
         value_ms, (floor_ms, floor) = self._value_ms(longest_ms), self._floor()
         if why := self._obstacle(value_ms):
+            why = proxmox.without_advice(why) if self.picture.is_proxmox else why
             return {"silence_ms": None, "reason": f"The evidence asks for {value_ms} ms. {why}"}
         margin = f"twice the longest silence that was not announced ({longest_ms} ms)"
         return {"silence_ms": value_ms, "longest_ms": longest_ms, "margin": MARGIN,
                 "reason": f"That is {margin}." if MARGIN * longest_ms >= floor_ms else
                 f"That is {floor}, and more than {margin}.",
-                "total_ms": self._total_ms(value_ms), "remarks": [*self._remarks(value_ms)]}
+                "total_ms": self._total_ms(value_ms), "remarks": [*self._remarks(value_ms)],
+                "command": None if self.picture.is_proxmox else
+                self.line("set", f"totem.silence_timeout={value_ms}")}
 
     # --- the report ---
 

@@ -82,7 +82,7 @@ def _suggestion(suggestion: Report) -> list[str]:
         *([f"A dead host would cost {seconds(total_ms)}."] if total_ms else []),
         f"A longer pause than {value} ms would cost a fence, unless patience lasts.",
         *suggestion["remarks"],
-        f"To set it, run: corosync-setup set totem.silence_timeout={value}"))]
+        *([f"To set it, run: {suggestion['command']}"] if suggestion["command"] else [])))]
 
 
 def screen(report: Report) -> list[str]:

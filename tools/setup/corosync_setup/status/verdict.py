@@ -6,7 +6,7 @@ from __future__ import annotations
 from contextlib import suppress
 from functools import partial
 from subprocess import TimeoutExpired
-from typing import Any
+from typing import Any, Callable
 
 from .. import fallback, judge
 from ..common.fencing import Fencing
@@ -16,15 +16,17 @@ from ..common.quorum import YES, predict
 from ..common.sides import HOME
 from ..findings import TOO_SLOW, Findings, best, library_problems
 from ..forecast import Forecast
+from ..options import Options
 from ..picture import picture_make
 from ..settings import OWN_KEYS, WITNESS, WITNESS_PREFERRED, Node, Settings
+from . import proxmox, unloaded
 from .unchecked import MORE_TIME, Unchecked, name_problems
 
 Report = dict[str, Any]
 PREDICT_S = 0.2
 STATES = {"apart": "runs, but is outside the partition.",
-          "stopped": "has no daemon. Use 'corosync-setup start'.",
           "hung": "has a daemon that does not answer."}
+SYNC = "Use 'corosync-setup sync'."
 
 
 def _settings(file: Settings) -> dict[str, str]:
@@ -59,7 +61,11 @@ def _address_changes(found: Findings) -> list[str]:
 
 
 class Verdict:
-    def __init__(self, nodes: dict[int, Node], found: dict[int, Findings]) -> None:
+    """`line` makes the command that a remedy names."""
+
+    def __init__(self, nodes: dict[int, Node], found: dict[int, Findings],
+                 line: Callable[..., str] = Options().line) -> None:
+        self.line = line
         self.problems: list[str] = []
         self.found = {number: self._identified(number, found[number], nodes) for number in nodes}
         self.remarks: list[str] = []
@@ -68,17 +74,23 @@ class Verdict:
                           for number, each in self.found.items() if each.answers}
         self.views = {number: view for number, each in self.found.items()
                       if (view := each.view()).members}
-        is_proxmox = any("proxmox" in each.answers for each in found.values())
-        self.cure = "Copy the right file by hand." if is_proxmox else "Use 'corosync-setup sync'."
         self.view = best(list(self.views.values()))
         self.files = {number: each.file for number, each in self.found.items() if each.file}
         self.source = self._source()
         self.file = self.files.get(self.source)
         listed = {node.id: node for node in self.file.nodes} if self.file else {}
         self.names = {number: listed.get(number, nodes[number]).names[0] for number in sorted(nodes)
-                      if not listed or number in listed or number in self.views}
+                      if not listed or number in {*listed, *self.views, *self.view.members}}
         self.picture = picture_make(self.names, self.found, self.view, self.source,
                                     Forecast(self._prediction))
+        self.unloaded_dangers = self._unloaded_dangers()
+
+    def _unloaded_dangers(self) -> list[str]:
+        is_judged = self.source in self.names.keys() & self.view.members.keys()
+        if not self.file or not is_judged or not self.found[self.source].pending():
+            return []
+        members = {number: self.names.get(number, f"node {number}") for number in self.view.members}
+        return unloaded.dangers(self.picture, self.source, self.file, members, self.line)
 
     def _prediction(self, events: str) -> str:
         """A question about stopped nodes needs no daemon, so this machine answers it."""
@@ -144,6 +156,10 @@ class Verdict:
         if not found.answers:
             self.problems.append(f"{name} {'is a member, but ' * (state == 'member')}cannot be "
                                  f"asked: {found.error}")
+        elif state == "stopped":
+            # Pacemaker would fence the nodes that do not start with this one.
+            stopped = [self.names[n] for n in self.names if self._state(n) == "stopped"]
+            self.problems.append(f"{name} has no daemon. Run: {self.line('start', *stopped)}")
         elif state in STATES:
             self.problems.append(f"{name} {STATES[state]}")
         if running and installed and running != installed:
@@ -189,8 +205,9 @@ class Verdict:
                 "disconnected" if found.match("device", r"^State:\s*(?!Connected)(\S)") else
                 "voting" if self.view.members[number].has_device_vote else
                 "stopped" if found.failed("device") else "not voting")
+        stopped = [name for name in states if states[name] == "stopped"]
         for state, advice in (("disconnected", "Check corosync-qnetd and the way to it."),
-                              ("stopped", "Run there: systemctl start corosync-qdevice"),
+                              ("stopped", f"Run: {self.line('start', *stopped)}"),
                               ("not voting", "See there: journalctl -u corosync-qdevice")):
             if names := [name for name in states if states[name] == state]:
                 self.problems.append(f"The device is {state} on {some(names)}. {advice}")
@@ -220,21 +237,26 @@ class Verdict:
                 "nodes": {self.names[number]: state.state or None
                           for number, state in states.items()}}
 
+    def _loading(self, found: Findings) -> str:
+        """Returns the advice for a file that is not in use.  A danger has its own remedy."""
+        if self.unloaded_dangers:
+            return ""
+        needs_restart = any(need != "reload" for need in found.pending().values())
+        return f" Run: {self.line('restart' if needs_restart else 'sync')}"
+
     def _file(self, number: int) -> Report | None:
         """Only the names of keys are told, because a value or an error could show a secret."""
         found, name, keys = self.found[number], self.names[number], []
         if found.failed("file"):
-            fault, problem = "missing", "has no corosync.conf. Use 'corosync-setup add'."
+            fault, problem = "missing", f"has no corosync.conf. Run: {self.line('add', name)}"
         elif self.file and self.file.nodes and number not in self.file.votes:
             fault, problem = "differs", "is not in the node list of the others."
         elif found.file and self.file and (keys := sorted(
                 dict(_settings(self.file).items() ^ _settings(found.file).items()))):
             fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
-                                         f"{some(keys)}. {self.cure}")
+                                         f"{some(keys)}. {SYNC}")
         elif keys := list(found.pending()):
-            cure = "setup restart" if any(
-                need != "reload" for need in found.pending().values()) else "cfgtool -R"
-            fault, problem = "not in use", f"has not loaded {some(keys)}. Run: corosync-{cure}"
+            fault, problem = "not in use", f"has not loaded {some(keys)}.{self._loading(found)}"
         elif found.is_invalid():
             fault, problem = "invalid", "could not start with its files. Run there: corosync -t"
         elif found.file and self.file and found.file.text != self.file.text:
@@ -256,7 +278,7 @@ class Verdict:
                   for number, secret in secrets.items() if secret != usual]
         if faults:
             self.problems.append(f"The key of {some([fault['node'] for fault in faults])} is not "
-                                 f"that of the others. {self.cure}")
+                                 f"that of the others. {SYNC}")
         return faults
 
     def _pacemaker_check(self) -> None:
@@ -266,7 +288,8 @@ class Verdict:
         if stopped := [self.names[number] for number, each in facts.items()
                        if number in self.view.members and each.installed and not each.runs
                        and (is_used or each.enabled)]:
-            self.problems.append(f"Pacemaker is stopped on {some(stopped)}.")
+            self.problems.append(f"Pacemaker is stopped on {some(stopped)}. Run: "
+                                 + self.line("start", *stopped))
         if any(each.runs and each.in_maintenance for each in facts.values()):
             self.problems.append("Pacemaker is in maintenance, and recovers no resource.")
         members = {number: each for number, each in facts.items() if number in self.view.members}
@@ -283,8 +306,8 @@ class Verdict:
         if preferred in members and not members[preferred].runs:
             self.problems.append(
                 f"The witness prefers {self.names[preferred]}, where Pacemaker is stopped, so a "
-                "split can stop all resources. Start Pacemaker there, or name another node with "
-                "'corosync-setup witness --preferred'.")
+                f"split can stop all resources. Run '{self.line('start', self.names[preferred])}'. "
+                "Or name another node with 'corosync-setup witness --preferred'.")
 
     def _two_node_check(self, file: Settings, members: dict[int, Fencing]) -> None:
         is_pair = file.is_on("quorum.two_node") and len(self.names) == 2 and not file.has_device
@@ -319,7 +342,7 @@ class Verdict:
             return {"status": "unknown",
                     "problems": [f"No daemon has told its members{why}", *self.problems, *gaps]}
         quorum, nodes = self._quorum(), [self._node(number) for number in self.names]
-        self.problems += gaps
+        self.problems += self.unloaded_dangers + gaps
         self.remarks += self._merged({n: each.remarks() for n, each in self.unchecked.items()})
         self.problems += self._merged({n: _address_changes(each) for n, each in self.found.items()
                                        if not name_problems(each)})
@@ -333,6 +356,8 @@ class Verdict:
             parts["witness"] = witness
         self._pacemaker_check()
         self._dangers_check()
+        if self.picture.is_proxmox:
+            self.problems = [*map(proxmox.without_advice, self.problems)]
         level = ("critical" if quorum["split"] or not quorum["quorate"] else
                  "warning" if self.problems else "ok")
         return {"status": level, "problems": self.problems, **parts, "not_checked": self.remarks}

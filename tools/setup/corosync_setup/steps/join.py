@@ -22,8 +22,14 @@ from ..settings import WITNESS, Settings
 from ..witness_state import Content
 from .plan import Plan, Step
 
-STOP_ALL = ("Run 'systemctl stop pacemaker' on all nodes that have it, and then 'systemctl stop "
-            "corosync' on all.")
+
+def stop_all(plan: Plan) -> str:
+    return plan.options.line("stop", "--accept", "whole-cluster",
+                             *(host.name for host in plan.cluster.hosts.values()))
+
+
+def start_all(plan: Plan) -> str:
+    return plan.options.line("start", *(host.name for host in plan.cluster.hosts.values()))
 
 
 def _unloaded(file: Settings, loaded: Settings, nodes: Collection[int]) -> str | None:
@@ -103,8 +109,8 @@ class Join(Step):
         renaming_check(plan, loaded, file)
         for key in (key for key in pending if pending[key] == "together"):
             raise Refusal(Check.FULL_STOP,
-                          f"With its new {key}, {file.host.name} could not join the others. "
-                          f"{STOP_ALL} Then start the services.")
+                          f"With its new {key}, {file.host.name} could not join the others. Run: "
+                          f"{stop_all(plan)} && {start_all(plan)}")
         self._not_loaded(plan, peer, _unloaded(file, loaded, (number, peer)) if has_copy else
                          next((found[0] for found in fallback_names.unloaded(pending)), None))
 
@@ -222,7 +228,7 @@ class Join(Step):
                 lines.append(f"corosync on {host.name} was stopped, because it has not joined.")
             else:
                 lines.append(f"{host.name} has not joined, and runs Pacemaker outside the cluster. "
-                             "Repair the network, or run there: systemctl stop corosync")
+                             f"Repair the network, or run: {plan.options.line('stop', host.name)}")
         return lines
 
     def _members_await(self, plan: Plan, needs_quorum: bool) -> None:

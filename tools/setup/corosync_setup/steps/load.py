@@ -23,11 +23,13 @@ from ..rules import Rules
 from ..run import Action, Run, names, say, text_write
 from ..services import qdevice
 from ..settings import Settings
-from .join import STOP_ALL, renaming_check
+from .join import renaming_check, start_all, stop_all
 from .plan import Plan, Step
 from .rollback import VoterChange
 
 NEW_KEY = "new"
+GONE_FOR_GOOD = ("If one is gone for good, run 'corosync-setup remove --accept minority --accept "
+                 "inquorate-removal NODE'.")
 
 
 def names_check(old: Settings, new: Settings) -> None:
@@ -83,8 +85,7 @@ class Load(Step):
                         if self.minority.is_overridable else "")
             raise Refusal(self.minority,
                           f"Without {down}, the nodes are no majority. Start the missing machines. "
-                          f"{override}If one is gone for good, run 'corosync-setup remove --force "
-                          "NODE'.")
+                          f"{override}{GONE_FOR_GOOD}")
         say(f"Note: The change is made without {down}.")
         plan.run.advice.append(f"{down} missed this change, and may stay outside without it. After "
                                f"the return, run: {cluster.options.line('sync')}")
@@ -94,8 +95,8 @@ class Load(Step):
                  for key, need in self.files[number].remarks.changes.items()}
         if blocking := [key for key in needs if needs[key] in ("blocks", "together")]:
             raise Refusal(Check.FULL_STOP,
-                          f"{', '.join(blocking)} cannot change in a running cluster. {STOP_ALL} "
-                          "Run this command again, and start the services.")
+                          f"{', '.join(blocking)} cannot change in a running cluster. Run "
+                          f"'{stop_all(plan)}', repeat this command, and run '{start_all(plan)}'.")
         secrets = {plan.present.machines[number].key for number in members}
         if self.key is None and len(secrets) > 1:
             raise Refusal(Check.DIFFERENT_KEYS,
@@ -109,8 +110,9 @@ class Load(Step):
             if lost and self.file.has_list:
                 raise Refusal(Check.DELETED_MEMBER,
                               f"The file of {self.file.host.name} lacks {node_names(lost)}, where "
-                              f"corosync runs as node {lost[0].id}. Use 'corosync-setup remove', "
-                              "or stop it there.")
+                              f"corosync runs as node {lost[0].id}. Restore the previous file, and "
+                              "run 'corosync-setup sync --from NODE'. Only 'corosync-setup remove' "
+                              "deletes a member.")
 
     def _device_gainers(self, plan: Plan, nodes: Collection[int]) -> list[Host]:
         """Returns the hosts whose daemons would get a quorum device from the reload."""
