@@ -504,9 +504,20 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		break;
 	case TOTEM_NOTICE_NOT_RECEIVED:
 		text_add(line, "FAILED TO RECEIVE: some messages of this node reach no other node,"
-		    " although the token does. This node leaves the ring for %" PRIu64
-		    " s, or until its corosync is restarted.", output->value / SEC_NS);
+		    " although the token does.");
+		if (output->value == 0)
+			text_add(line, " The other nodes continue without it for a while.");
+		else
+			text_add(line, " This node leaves the ring for %" PRIu64 " s, or until its"
+			    " corosync is restarted.", output->value / SEC_NS);
 		lost_add(line, shell, "this node's path");
+		break;
+	case TOTEM_NOTICE_NOT_SENT:
+		text_add(line, "FAILED TO RECEIVE: some messages of node %" PRIu32 " reach no other"
+		    " node, although it answers probes. The ring continues without it for %" PRIu64
+		    " s, or until its corosync is restarted.", output->node,
+		    output->value / SEC_NS);
+		lost_add(line, shell, "its path");
 		break;
 	case TOTEM_NOTICE_ACCUSED:
 		text_add(line, "FAILED TO RECEIVE: node %" PRIu32 " reports that some messages do"

@@ -216,6 +216,9 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 	case WIRE_DATA:
 		return order_on_data(t, body, len, header->flags);
 	case WIRE_TOKEN:
+		t->peer[slot].receipt.received_counter = header->counter;
+		if ((header->flags & WIRE_FLAG_TEST) != 0)
+			break;
 		return on_token(t, slot, body, len);
 	case WIRE_JOIN:
 	case WIRE_BEACON:
@@ -232,6 +235,8 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 	case WIRE_PROBE_ACK:
 		if ((header->flags & WIRE_FLAG_BRIDGE_PROBE) != 0)
 			return bridges_probe_take(t, slot, header);
+		if ((header->flags & WIRE_FLAG_RECEIPT) != 0)
+			return receipt_take(t, slot, header);
 		if (path_probe_take(t, slot, header))
 			break;
 		if (!wire_probe_get(body, len, &probe))

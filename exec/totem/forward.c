@@ -88,7 +88,7 @@ bool
 forward_repeats(const struct totem *t, const struct ring *ring)
 {
 	return t->forward.on && window_is_slow(t) && ring->to_count >= 2
-	    && t->order.stuck_rounds < HANDED_ROUNDS;
+	    && t->order.stuck.rounds < HANDED_ROUNDS;
 }
 
 void

@@ -92,6 +92,7 @@ retransmit_begin(struct totem *t, const struct wire_token *token)
 	sent->len = TOTEM_HEADER_BYTES + buf_written(&out);
 	sent->token_seq = token->token_seq;
 	transmit(t, /* again= */ false);
+	sent->counter = t->counter;
 	if (t->order.hold_flag)
 		wait_begin(t, NEVER);
 	else if (t->stats.rotation_ns == 0)
@@ -119,6 +120,20 @@ retransmit_timer(struct totem *t)
 	transmit(t, /* again= */ true);
 	/* The ring must go on soon after an outage has ended. */
 	wait_begin(t, wait_ns < t->timing.heartbeat_ns ? 2 * wait_ns : wait_ns);
+}
+
+/* The receiver only notes that the copy has arrived. */
+void
+retransmit_copy_to(struct totem *t, uint32_t slot)
+{
+	const struct retransmit *sent = &t->order.retransmit;
+	struct control control = send_begin(t, WIRE_TOKEN, sent->len - TOTEM_HEADER_BYTES);
+
+	cs_assert(totem_is_running(t) && sent->len > 0);
+	control.flags = WIRE_FLAG_TEST;
+	buf_put_bytes(&control.body, sent->frame + TOTEM_HEADER_BYTES,
+	    sent->len - TOTEM_HEADER_BYTES);
+	(void) send_to_one(t, &control, t->peer[slot].node_id);
 }
 
 /* Only its keeper soon repeats a token that may rest.  So a copy of the one that we have passed on

@@ -60,6 +60,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	t->cluster = (uint32_t) config->cluster_hash;
 	t->checksums = !config->sealed;
 	t->prng.state = config->seed;
+	t->counter = wire_level_counter(TOTEM_LEVEL_OWN);
 	t->promises = &t->own_promises;
 	t->ring_seq_max = t->ring_seq_reserved = t->ring_seq_asked = config->ring_seq_floor;
 	t->deadline_told_ns = NEVER;

@@ -165,6 +165,15 @@ flow_repeated(struct sim *sim, struct host *host)
 	flow->clock_ns = now_ns;
 }
 
+static bool
+is_test_copy(const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+
+	return wire_open(data, len, true, &header) == TOTEM_ACCEPTED
+	    && (header.flags & WIRE_FLAG_TEST) != 0;
+}
+
 /* Counts how often the rules of large rings are used. */
 static void
 flow_large(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
@@ -196,7 +205,9 @@ flow_sent(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
 	    || !wire_token_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &token))
 		return;
 	if (ring_id_equal(&last->ring, &token.ring) && last->token_seq == token.token_seq) {
-		flow_repeated(sim, host);
+		/* No receiver uses a copy that tests a path, so it is no retransmission. */
+		if (!is_test_copy(data, len))
+			flow_repeated(sim, host);
 		return;
 	}
 	before = flow_before(sim, &token);

@@ -173,7 +173,8 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 	if (notice == TOTEM_NOTICE_HELD_UP)
 		return (struct causes) { "held up", .at_other = stalls,
 		    .at_keeper = sim->node_count == 2 ? stalls : 0 };
-	if (notice == TOTEM_NOTICE_FAILED_TO_RECEIVE || notice == TOTEM_NOTICE_NOT_RECEIVED)
+	if (notice == TOTEM_NOTICE_FAILED_TO_RECEIVE || notice == TOTEM_NOTICE_NOT_RECEIVED
+	    || notice == TOTEM_NOTICE_NOT_SENT)
 		return (struct causes) { "missing frames", .at_other = frames };
 	/* The keeper leaves an accuser, because it lacks the same frame as the accused. */
 	if (notice == TOTEM_NOTICE_PARTED)

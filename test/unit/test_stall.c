@@ -207,7 +207,7 @@ START_TEST(needed_node_leaves_quarantine)
 {
 	struct totem *t = degraded_is_excluded();
 
-	(void) peer_quarantine(t, DEGRADED);
+	(void) quarantine_begin(t, DEGRADED, QUARANTINE_STALL);
 	t->peer[DEGRADED].blamed_ns = t->now_ns;
 	t->peer[DEGRADED].given_up = TOTEM_CAUSE_HELD_UP;
 	ck_assert(peer_is_ignored(t, DEGRADED));
@@ -215,7 +215,7 @@ START_TEST(needed_node_leaves_quarantine)
 	ck_assert(!peer_is_ignored(t, DEGRADED));
 	detector_clear(t, DEGRADED);
 	ck_assert(!peer_is_ignored(t, DEGRADED));
-	(void) peer_quarantine(t, DEGRADED);
+	(void) quarantine_begin(t, DEGRADED, QUARANTINE_STALL);
 	ck_assert(peer_is_ignored(t, DEGRADED));
 }
 END_TEST

@@ -253,6 +253,7 @@ recovery_install(struct totem *t)
 		if (!nodebits_has(&t->ours->set, slot))
 			continue;
 		t->peer[slot].unanswered_ns = 0;
+		quarantine_on_return(t, slot);
 		detector_begin(t, slot);
 		if (!nodebits_has(&recovery->transitional, slot)) {
 			lease_begin(t, slot);

@@ -36,6 +36,12 @@ wait_round_ns(const struct totem *t)
 	return ROUND_PAIR_NS * t->peer_count * t->peer_count;
 }
 
+uint64_t
+wait_disk_ns(const struct totem *t)
+{
+	return ns_later(t->timing.silence_ns / 2, paced_ns(t, SEC_NS));
+}
+
 static struct wait_spans
 spans_of(const struct totem *t)
 {
@@ -152,14 +158,45 @@ verdicts_weigh(const struct totem *t, uint32_t slot)
 	return is_most_of_ring(t, judges) ? FACT_GONE : facts;
 }
 
-static unsigned int
-facts_of(const struct totem *t, uint32_t slot, bool yields)
+/* The member has not restarted, and only lacks the number of the next ring on its disk. */
+static bool
+waits_for_its_disk(const struct totem *t, uint32_t slot)
+{
+	const struct row *row = &t->peer[slot].row;
+
+	if (!row->unready || totem_ring_level(t) < TOTEM_LEVEL_VERDICT)
+		return false;
+	return nodebits_has(&t->ours->set, slot) && peer_row_fresh(t, slot)
+	    && !wire_ring_id_none(&row->ring) && row->ring.seq <= t->ours->id.seq;
+}
+
+/* A ring without quorum lets other nodes pass a silent member.  A member that still answers has
+ * the same time as in any ring, because it may complete the quorum of the next one. */
+static bool
+keeps_its_place(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const uint64_t answered_ns = peer->paths.answers.sound_ns;
+
+	if (t->quorum != TOTEM_INQUORATE || totem_ring_level(t) < TOTEM_LEVEL_VERDICT)
+		return false;
+	if (gather_joined(t, slot) || peer->row.ring.seq > t->ours->id.seq)
+		return false;
+	return peer_grade(t, slot) == GRADE_PROMPT && answered_ns > t->gather.change_since_ns
+	    && t->now_ns < answered_ns + 2 * paced_ask_ns(t);
+}
+
+static unsigned int
+facts_of(const struct totem *t, uint32_t slot, bool ring_yields)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool yields = ring_yields && !keeps_its_place(t, slot);
 	const unsigned int joined = gather_joined(t, slot) ? FACT_JOINED : 0;
 
 	if (peer->given_up != TOTEM_CAUSE_NONE || peer_is_ignored(t, slot))
 		return FACT_GONE;
+	if (waits_for_its_disk(t, slot) && !yields)
+		return FACT_MATE | verdicts_weigh(t, slot);
 	if (!nodebits_has(&t->ours->set, slot) || peer->row.unready)
 		return peer->refused ? FACT_GONE
 		    : joined | (nodebits_has(&t->gather.foreign, slot) ? FACT_INVITED : 0);
@@ -171,6 +208,33 @@ facts_of(const struct totem *t, uint32_t slot, bool yields)
 	    | (peer_is_sound(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_BOUNDS ? FACT_SOUND : 0);
 }
 
+/* A member that answers probes but does not join is excluded when its wait ends.  The evidence
+ * makes our promises end at about that time too. */
+static void
+evidence_look(struct totem *t, struct nodebits unfit, uint64_t unfit_until_ns)
+{
+	struct nodebits lacking = { { 0, 0 } };
+	size_t member_count = 1;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const struct peer *peer = &t->peer[slot];
+		const bool is_late = t->now_ns >= peer->awaited_ns + probing_ns(t);
+
+		if (!nodebits_has(&t->ours->set, slot) || peer->given_up != TOTEM_CAUSE_NONE)
+			continue;
+		member_count++;
+		if (!nodebits_has(&t->gather.expected, slot) || !peer_is_sound(t, slot))
+			continue;
+		if (waits_for_its_disk(t, slot))
+			missing_observe_node(t, slot, MISSING_DISK,
+			    peer->awaited_ns + wait_disk_ns(t));
+		else if (nodebits_has(&unfit, slot) && is_late && peer_grade(t, slot) == GRADE_PROMPT)
+			nodebits_add(&lacking, slot);
+	}
+	if (!nodebits_empty(&lacking))
+		missing_observe(t, MISSING_JOIN, lacking, member_count, unfit_until_ns);
+}
+
 /* Our JOINs name the expected nodes, because the representative may be new and not wait for them.
  * It sees by itself whether a node outside our ring may still fit. */
 void
@@ -179,7 +243,8 @@ waits_look(struct totem *t)
 	struct gather *gather = &t->gather;
 	const struct wait_spans spans = spans_of(t);
 	const bool yields = wait_yields(t);
-	struct nodebits fitting = gather->proposal;
+	struct nodebits fitting = gather->proposal, unfit = { { 0, 0 } };
+	uint64_t unfit_until_ns = 0;
 
 	cs_assert(t->state == TOTEM_GATHER);
 	if (!commit_ready(t))	/* The others wait for our disk. */
@@ -202,5 +267,11 @@ waits_look(struct totem *t)
 			gather->settles = true;
 		else
 			nodebits_add(&gather->expected, slot);
+		if (wait.reason == WAIT_UNFIT && (facts & FACT_JOINED) == 0) {
+			nodebits_add(&unfit, slot);
+			unfit_until_ns = ns_later(unfit_until_ns, wait.until_ns);
+		}
 	}
+	if (totem_ring_level(t) >= TOTEM_LEVEL_VERDICT)
+		evidence_look(t, unfit, unfit_until_ns);
 }

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Keeps a node outside for a while after it has harmed the ring, because it would do so again at
+ * once.  Each further time costs the other members as much as the first, so the time doubles.
+ */
+#include "exec/totem/internal.h"
+
+#define QUARANTINE_MAX_NS	(160 * SEC_NS)
+#define QUARANTINE_FORGET_NS	(60 * SEC_NS)	/* without a fault, until it is short again */
+
+bool
+quarantine_runs(const struct totem *t, uint32_t slot)
+{
+	return t->now_ns < t->peer[slot].quarantine_until_ns;
+}
+
+bool
+quarantine_was_recent(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	return peer->quarantine_ns != 0
+	    && t->now_ns <= peer->quarantine_until_ns + QUARANTINE_FORGET_NS;
+}
+
+uint64_t
+quarantine_begin(struct totem *t, uint32_t slot, enum quarantine_kind kind)
+{
+	struct peer *peer = &t->peer[slot];
+
+	peer->quarantine_ns = quarantine_was_recent(t, slot)
+	    ? ns_sooner(2 * peer->quarantine_ns, QUARANTINE_MAX_NS) : QUARANTINE_NS;
+	peer->quarantine_until_ns = t->now_ns + peer->quarantine_ns;
+	peer->quarantine_kind = kind;
+	return peer->quarantine_ns;
+}
+
+/* The node has returned early because quorum needed it, and stays when it is no longer needed. */
+void
+quarantine_on_return(struct totem *t, uint32_t slot)
+{
+	struct peer *peer = &t->peer[slot];
+
+	if (peer->quarantine_kind == QUARANTINE_MISSING)
+		peer->quarantine_until_ns = ns_sooner(peer->quarantine_until_ns, t->now_ns);
+}
+
+/* M5.  A node that has never answered a probe cannot help to regain quorum. */
+bool
+quarantine_is_affordable(const struct totem *t, uint32_t slot)
+{
+	const bool has_answered = t->peer[slot].paths.answers.trip_until_ns != 0;
+
+	return !has_answered || missing_may_exclude(t, slot, /* answered_ns= */ 0);
+}
+
+bool
+quarantine_keeps_out(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	if (t->now_ns < peer->retry_ns)
+		return true;
+	if (!quarantine_runs(t, slot) || peer->quarantine_kind == QUARANTINE_STALL)
+		return false;
+	return peer->quarantine_kind == QUARANTINE_STRICT || quarantine_is_affordable(t, slot);
+}

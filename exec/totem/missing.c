@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Keeps the evidence against nodes that answer probes, but block the ring because some other frames
+ * are lost or their disk is late.  PROTOCOL.md section 10 has the rules.
+ *
+ *   M1  The fault lies with the smaller group: the nodes that lack a frame, or this node.
+ *   M2  A member's deadline is one span after the first evidence against that member.
+ *   M3  A member is excluded only if the others could be quorate without it.
+ *   M4  Promises to the member end at its deadline.
+ *   M5  The quarantine also lasts only while the others could be quorate without the node.
+ */
+#include "exec/totem/internal.h"
+
+enum totem_level
+missing_level(const struct totem *t)
+{
+	const bool is_forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
+
+	return is_forming ? t->forming->level : totem_ring_level(t);
+}
+
+bool
+missing_concerns(const struct totem *t, uint32_t slot)
+{
+	const bool is_proposed = t->state == TOTEM_GATHER
+	    && nodebits_has(&t->gather.proposal, slot);
+
+	return (is_proposed || peer_is_member(t, slot))
+	    && t->peer[slot].given_up == TOTEM_CAUSE_NONE;
+}
+
+/* --- the age of the evidence --- */
+
+/* Evidence of this age shows that the fault still exists. */
+static bool
+is_current(const struct totem *t, uint64_t seen_ns)
+{
+	return seen_ns != 0 && t->now_ns <= seen_ns + 5 * paced_ask_ns(t) / 2;
+}
+
+/* The ring tries its states in turn, and some of them yield no evidence.  The deadline survives
+ * such a gap. */
+bool
+missing_is_pending(const struct totem *t, uint32_t slot)
+{
+	const uint64_t seen_ns = t->peer[slot].missing.seen_ns;
+
+	return seen_ns != 0 && t->now_ns <= seen_ns + 15 * paced_ask_ns(t);
+}
+
+bool
+missing_is_current(const struct totem *t, uint32_t slot)
+{
+	return is_current(t, t->peer[slot].missing.seen_ns);
+}
+
+bool
+missing_is_observed(const struct totem *t, uint32_t slot)
+{
+	return is_current(t, t->peer[slot].missing.observed_ns);
+}
+
+void
+missing_forget(struct totem *t, uint32_t slot)
+{
+	t->peer[slot].missing = (struct missing) { .seen_ns = 0 };
+}
+
+void
+missing_forget_all(struct totem *t)
+{
+	for (uint32_t slot = SELF; slot < t->peer_count && t->missing.has_evidence; slot++)
+		missing_forget(t, slot);
+	/* M4.  The withheld promises follow at once, because the next fault may be near. */
+	if (t->missing.limits)
+		t->timer[TIMER_WATCH] = t->now_ns;
+	t->missing.has_evidence = t->missing.limits = false;
+}
+
+/* --- M2: the deadline --- */
+
+/* Such a node comes alone to join our ring, so it has no membership to lose. */
+static bool
+is_newcomer(const struct totem *t, uint32_t slot)
+{
+	return !nodebits_has(&t->ours->set, slot)
+	    && nodebits_count(&t->peer[slot].row.ring_members) <= 1;
+}
+
+/* Earlier releases excluded no member for the other kinds, so those have no shorter time. */
+static bool
+has_short_timeout(enum missing_kind kind)
+{
+	return kind == MISSING_DATA || kind == MISSING_COMMIT || kind == MISSING_DISK;
+}
+
+uint64_t
+missing_deadline_ns(const struct totem *t, uint32_t slot)
+{
+	const struct missing *missing = &t->peer[slot].missing;
+
+	if (is_newcomer(t, slot))
+		return missing->earliest_ns;
+	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
+		return missing->earliest_ns;
+	return ns_later(missing->earliest_ns, missing->since_ns + stall_span_ns(t));
+}
+
+void
+missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
+{
+	struct missing *missing = &t->peer[slot].missing;
+
+	cs_assert(evidence->since_ns <= t->now_ns && evidence->kind < MISSING_KIND_COUNT);
+	if (!missing_is_pending(t, slot))
+		*missing = (struct missing) { .since_ns = NEVER, .earliest_ns = NEVER };
+	/* Once the fault has lasted for its shortest time, another attempt does not restart that. */
+	if (missing->earliest_ns > missing->seen_ns)
+		missing->earliest_ns = evidence->earliest_ns;
+	missing->since_ns = ns_sooner(missing->since_ns, evidence->since_ns);
+	missing->seen_ns = t->now_ns;
+	missing->kind = evidence->kind;
+	missing->observer_id = evidence->observer_id;
+	if (evidence->observer_id == t->config.node_id)
+		missing->observed_ns = t->now_ns;
+	t->missing.has_evidence = true;
+}
+
+/* --- M3: the quorum check --- */
+
+/* Without a quorum provider there is no quorum to lose. */
+static bool
+can_do_without(const struct totem *t, struct nodebits nodes, uint64_t answered_ns)
+{
+	const struct side rest = { .without = NO_SLOT, .nor = nodes, .may_be_half = true,
+	    .since_ns = answered_ns };
+
+	return t->stall.expected_votes == 0 || could_have_quorum(t, rest);
+}
+
+/* The nodes that block the ring now cannot help to form the next one.  The others count only if
+ * they have answered since `answered_ns`. */
+bool
+missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns)
+{
+	struct nodebits faulty = { { 0, 0 } };
+
+	cs_assert(slot != SELF);
+	if (missing_is_current(t, SELF))
+		return false;
+	for (uint32_t other = 1; other < t->peer_count; other++)
+		if (other == slot || missing_is_current(t, other))
+			nodebits_add(&faulty, other);
+	return can_do_without(t, faulty, answered_ns);
+}
+
+/* The evidence must be from after the deadline, because the fault may have ended just before. */
+bool
+missing_is_due(const struct totem *t, uint32_t slot)
+{
+	uint64_t deadline_ns;
+
+	if (!missing_is_current(t, slot) || !missing_concerns(t, slot))
+		return false;
+	deadline_ns = missing_deadline_ns(t, slot);
+	if (t->peer[slot].missing.seen_ns < deadline_ns)
+		return false;
+	/* A ring that lacks quorum must form too, so that an administrator can use it. */
+	return is_newcomer(t, slot) || missing_may_exclude(t, slot, deadline_ns);
+}
+
+/* --- M1: which node is at fault --- */
+
+void
+missing_observe_node(struct totem *t, uint32_t slot, enum missing_kind kind, uint64_t earliest_ns)
+{
+	missing_add(t, slot, &(struct missing) { .kind = kind, .since_ns = t->now_ns,
+	    .earliest_ns = earliest_ns, .observer_id = t->config.node_id });
+}
+
+static bool
+are_newcomers(const struct totem *t, struct nodebits nodes)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&nodes, slot) && !is_newcomer(t, slot))
+			return false;
+	return true;
+}
+
+/* If the groups are equal, the one that could be quorate continues. */
+static bool
+is_own_fault(const struct totem *t, struct nodebits lacking, size_t member_count)
+{
+	const size_t count = nodebits_count(&lacking);
+
+	if (2 * count != member_count)
+		return 2 * count > member_count;
+	return !are_newcomers(t, lacking) && !can_do_without(t, lacking, /* answered_ns= */ 0);
+}
+
+void
+missing_observe(struct totem *t, enum missing_kind kind, struct nodebits lacking,
+    size_t member_count, uint64_t earliest_ns)
+{
+	cs_assert(!nodebits_has(&lacking, SELF) && nodebits_count(&lacking) < member_count);
+	cs_assert(missing_level(t) >= TOTEM_LEVEL_VERDICT);
+	if (is_own_fault(t, lacking, member_count)) {
+		missing_observe_node(t, SELF, kind, earliest_ns);
+		return;
+	}
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&lacking, slot))
+			missing_observe_node(t, slot, kind, earliest_ns);
+}
+
+/* --- M4: promises --- */
+
+uint64_t
+missing_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
+{
+	uint64_t left_ns;
+
+	if (!missing_is_pending(t, slot))
+		return length;
+	left_ns = ns_later(missing_deadline_ns(t, slot), t->now_ns) - t->now_ns;
+	/* The fault may have ended, so the member keeps its quorum until that is known. */
+	if (!missing_is_current(t, slot))
+		left_ns = ns_later(left_ns, probing_ns(t));
+	if (left_ns >= length)
+		return length;
+	return missing_may_exclude(t, slot, /* answered_ns= */ 0) ? left_ns : length;
+}
+
+void
+missing_look(struct totem *t)
+{
+	bool is_pending = false;
+
+	if (!t->missing.has_evidence)
+		return;
+	t->missing.limits = false;
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++) {
+		const uint64_t length = t->peer[slot].lease.promised_ns;
+
+		is_pending |= missing_is_pending(t, slot);
+		if (slot != SELF && peer_is_member(t, slot))
+			t->missing.limits |= missing_promise_ns(t, slot, length) < length;
+	}
+	if (!is_pending)
+		missing_forget_all(t);
+}
