@@ -7,6 +7,7 @@ import json
 import re
 import sys
 import unittest
+from dataclasses import replace
 from pathlib import Path
 from unittest.mock import MagicMock, patch
 
@@ -15,13 +16,16 @@ PACKAGE = Path(__file__).resolve().parents[2] / "tools/setup/corosync_setup"
 sys.path.insert(0, str(PACKAGE.parent))
 from corosync_setup import Failure, main  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
+from corosync_setup.common.fencing import Fencing  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
 from corosync_setup.judge import Machine, Picture  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
+from corosync_setup.picture import renamings  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
+from corosync_setup.settings import Node  # noqa: E402
 from corosync_setup.steps import plan as steps  # noqa: E402
-from corosync_setup.steps.join import Join  # noqa: E402
+from corosync_setup.steps.join import Join, renaming_check  # noqa: E402
 from corosync_setup.steps.leave import Leave  # noqa: E402
 from corosync_setup.steps.load import Load  # noqa: E402
 
@@ -156,6 +160,23 @@ class Plans(unittest.TestCase):
                 plan.confirm(step)
             plan.options.accepted = [Check.QUORUM]
             plan.confirm(step)
+
+    def test_a_name_is_compared_with_that_of_pacemaker(self):
+        def file(name):
+            return MagicMock(nodes=[Node.make(name, 2, {})])
+
+        known = Fencing.read(json.dumps({"nodes": ["1 n1", "2 n2", "far far"]})).node_names
+        plan = self.plan(replace(picture(1, 2, 3).changed([1], manages=True),
+                                 pacemaker_names=known))
+        join = Join(plan, {1: self.hosts[1]})
+        join.file = file("other")
+        with self.assertRaisesRegex(Failure, "(?s)renames n2 to other.*--accept renamed-node"):
+            join.check(plan, plan.state)
+        self.assertEqual(renamings(known, file("N2")), [])
+        with self.assertRaisesRegex(Failure, "renames n2 to other"):
+            renaming_check(plan, file("n2"), file("other"))
+        for name in "n2", "other":
+            renaming_check(plan, file("other"), file(name))
 
     def test_a_node_that_returns_is_not_removed_unchecked(self):
         plan, load = self.plan(picture(1, 2)), Load({}, leavers=[3])

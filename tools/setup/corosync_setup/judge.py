@@ -69,6 +69,7 @@ class Picture:
     forecast: Forecast = field(default_factory=Forecast, compare=False)
     has_watchdog_device: bool = False   # it may exempt nodes from stonith-watchdog-timeout
     events: tuple[str, ...] = ()    # what has happened since the moment of the forecast
+    pacemaker_names: Mapping[int, str] = field(default_factory=dict)    # while it runs
 
     @property
     def members(self) -> list[int]:

@@ -58,6 +58,13 @@ def rules_of(file: Settings, silence_ms: int | None = None) -> Rules:
     return replace(_unwitnessed(file, silence_ms), has_idle_witness=WITNESS in file.keys)
 
 
+def renamings(known: Mapping[int, str], file: Settings) -> list[str]:
+    """Describes the nodes whose `name` in the file is not the known one, such as Pacemaker's."""
+    return [f"{known[node.id]} to {node.names[0]}" for node in file.nodes
+            if "name" in node.keys and node.id in known
+            and known[node.id].lower() != node.names[0].lower()]
+
+
 def _files(found: Findings) -> tuple[Rules, str] | None:
     if not found.file:
         return None
@@ -105,4 +112,5 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
                    max((each.patience_ms() for each in found.values()), default=0),
                    limit_ms=shared.limit_ms, renamed=shared.renamed,
                    has_watchdog_device=shared.has_watchdog_device,
+                   pacemaker_names=shared.node_names,
                    votes=votes if any(votes.values()) else {}, forecast=forecast or Forecast())

@@ -87,7 +87,9 @@ def _with_status(facts: Fencing, text: str) -> Fencing:
     agents = [each.get("resource_agent", "") for each in status.iter("resource")]
     has_device = any(agent.startswith("stonith:") for agent in agents)
     facts = facts._replace(lacks_device=bool(text) and not has_device,
-                           has_watchdog_device="stonith:fence_watchdog" in agents)
+                           has_watchdog_device="stonith:fence_watchdog" in agents,
+                           nodes=tuple(f"{node.get('id')} {node.get('name', '')}"
+                                       for node in status.iterfind("nodes/node[@type='member']")))
     return facts._replace(standby=nodes("standby"), unclean=nodes("unclean"), has_resources=any(
         not each.get("resource_agent", "").startswith("stonith:")
         for each in status.iterfind(".//resource[@active='true']")))

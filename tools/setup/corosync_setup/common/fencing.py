@@ -36,11 +36,17 @@ class Fencing(NamedTuple):
     failed: tuple[str, ...] = ()        # the programs that gave no readable answer
     missing: tuple[str, ...] = ()       # those that are not installed
     has_watchdog_device: bool = False   # fence_watchdog is configured
+    nodes: tuple[str, ...] = ()         # "ID NAME" of each node that a running Pacemaker lists
 
     @property
     def lacks_fencing(self) -> bool:
         has_no_means = self.lacks_device and not self.wait_ms
         return self.configured and (has_no_means or not self.fences)
+
+    @property
+    def node_names(self) -> dict[int, str]:
+        pairs = (str(node).partition(" ") for node in self.nodes)
+        return {int(number): name for number, _, name in pairs if number.isdecimal() and name}
 
     @classmethod
     def read(cls, text: str) -> Fencing | None:

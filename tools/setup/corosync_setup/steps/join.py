@@ -15,7 +15,7 @@ from ..common.waiting import until
 from ..host import Host, call_all
 from ..judge import Danger, Picture, triggered_by_start
 from ..paths import Network
-from ..picture import rules_of
+from ..picture import renamings, rules_of
 from ..run import names, say
 from ..services import drbd, pacemaker, qdevice
 from ..settings import WITNESS, Settings
@@ -49,16 +49,21 @@ def _unloaded(file: Settings, loaded: Settings, nodes: Collection[int]) -> str |
     return "totem.config_version" if file.version < loaded.version else None
 
 
-def renaming_check(plan: Plan, loaded: Settings, file: Settings) -> None:
+def _renamings_refuse(plan: Plan, renamed: list[str]) -> None:
     """Pacemaker cannot tell which of two names with the same id is the node."""
     is_managed = any(plan.state.machines[number].manages for number in plan.members(plan.state))
-    known = {node.id: node.names[0] for node in loaded.nodes if "name" in node.keys}
-    renamed = [node for node in file.nodes if known.get(node.id) not in (None, node.names[0])]
     with plan.options.checking(Check.RENAMED_NODE):
         if renamed and is_managed:
-            raise Failure(f"The file renames {known[renamed[0].id]} to {renamed[0].names[0]}, "
-                          "which would block Pacemaker. Restore the name. To change it, remove "
-                          "the node and add it again.")
+            raise Failure(f"The file renames {renamed[0]}, which would block Pacemaker. Restore "
+                          "the name. To change it, remove the node and add it again.")
+
+
+def renaming_check(plan: Plan, loaded: Settings, file: Settings) -> None:
+    """Refuses a name that the daemons have not loaded, unless it is the one that Pacemaker has."""
+    known = {node.id: node.names[0] for node in loaded.nodes if "name" in node.keys}
+    _renamings_refuse(plan, [
+        f"{known[node.id]} to {node.names[0]}" for node in file.nodes if node.id in known
+        and node.names[0] not in (known[node.id], plan.state.pacemaker_names.get(node.id))])
 
 
 class Join(Step):
@@ -154,6 +159,8 @@ class Join(Step):
                     raise Failure(f"{name} runs outside the cluster, with other settings than "
                                   f"its file. Run: {plan.cluster.options.line('restart', name)}")
         equal_check([self.files[number] for number in joining])
+        # A reload may have passed a new name to the daemons, but never to Pacemaker.
+        _renamings_refuse(plan, renamings(plan.state.pacemaker_names, self.file))
         for number in joining:
             for peer in self._peers(plan):
                 self._file_check(plan, number, peer)
