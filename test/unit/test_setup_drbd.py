@@ -12,7 +12,7 @@ import sys
 import unittest
 from contextlib import redirect_stdout
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import MagicMock, patch
 
 sys.dont_write_bytecode = True
 HERE = Path(__file__).resolve().parent
@@ -22,6 +22,8 @@ from corosync_setup.agent import drbd as agent  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.services import drbd  # noqa: E402
+from corosync_setup.steps.join import Join  # noqa: E402
+from corosync_setup.steps.restart import Restart  # noqa: E402
 
 STATES = {part.split()[0]: {node: "\n".join(re.findall(rf"^{node} (.*)", part, re.M))
                             for node in ("n1", "n2")}
@@ -170,7 +172,7 @@ class Leave(unittest.TestCase):
 
 
 class Return(unittest.TestCase):
-    def wait(self, hosts, may_fail=True, dry=False):
+    def wait(self, hosts, dry=False):
         """The second host has returned.  Each sleep takes six seconds."""
         def sleep(seconds):
             self.waited_s += 6
@@ -178,7 +180,9 @@ class Return(unittest.TestCase):
         self.waited_s = 0
         with redirect_stdout(io.StringIO()) as said, patch("time.sleep", sleep), \
                 patch("time.monotonic", lambda: self.waited_s):
-            drbd.disks_await(Run(dry), hosts[1:2], hosts, may_fail)
+            disks = drbd.Return(Run(dry), hosts[1:2], hosts)
+            disks.disks_await()
+            disks.warn()
         return said.getvalue()
 
     def test_the_wait_shows_its_progress(self):
@@ -189,10 +193,6 @@ class Return(unittest.TestCase):
         with self.assertRaisesRegex(Failure, r"Inconsistent on n2(.|\n)*drbdadm status"):
             self.wait(pair("resync"))
         self.assertAlmostEqual(self.waited_s, 1800, delta=20)
-
-    def test_start_only_warns_then(self):
-        self.assertIn("Warning: The DRBD resource r0 is Inconsistent on n2",
-                      self.wait(pair("resync"), may_fail=False))
 
     def test_a_connection_gets_a_minute(self):
         hosts = [pair("standalone")[0], pair("source-standalone")[1]]
@@ -218,6 +218,36 @@ class Return(unittest.TestCase):
     def test_a_second_volume_is_awaited(self):
         with self.assertRaisesRegex(Failure, "r0/1 is Inconsistent on n2, with 2 MiB"):
             self.wait(nine(1, ("UpToDate",) * 3, ("UpToDate", "Inconsistent", "client")))
+
+
+@patch("time.sleep", MagicMock())
+@patch.dict(drbd.PATIENCE_S, {drbd.Prospect.RESYNC: 0.05})
+class Steps(unittest.TestCase):
+    def verify(self, kind, *states):
+        """Returns the output, in which the waits for Pacemaker are marked."""
+        hosts = dict(enumerate(pair(*states), 1))
+        plan = MagicMock(run=Run(False), hosts=hosts, members=lambda picture: hosts)
+        plan.workload.recovery_await = lambda *_, is_whole: print("whole" if is_whole else "idle")
+        step = MagicMock(host=hosts[2], hosts={2: hosts[2]}, **{"file.has_device": False})
+        with redirect_stdout(io.StringIO()) as said:
+            kind.verify(step, plan)
+        return said.getvalue()
+
+    def test_restart_waits_for_the_disk_before_the_score(self):
+        self.assertRegex(self.verify(Restart, "resync", "resync", "healthy"),
+                         "^idle\nStep: wait until DRBD.*\nwhole\n$")
+
+    def test_restart_also_waits_for_a_disk_that_comes_up_late(self):
+        self.assertRegex(self.verify(Restart, "stopped", "stopped", "resync", "healthy"),
+                         "^idle\nwhole\nStep: wait until DRBD.*\n$")
+
+    def test_restart_without_drbd_waits_once(self):
+        self.assertEqual(self.verify(Restart, "down"), "whole\n")
+
+    def test_a_timeout_halts_restart_and_gives_start_a_warning(self):
+        with self.assertRaisesRegex(Failure, "Inconsistent on n2"):
+            self.verify(Restart, "resync")
+        self.assertRegex(self.verify(Join, "resync"), "Warning: .* Inconsistent on n2")
 
 
 class Agent(unittest.TestCase):

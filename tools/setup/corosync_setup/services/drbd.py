@@ -8,12 +8,12 @@ disk as long as that is connected to a complete one.
 from __future__ import annotations
 
 import functools
-from typing import Collection, Iterator
+from typing import Iterator
 from xml.etree.ElementTree import Element
 
 from .. import Failure
 from ..common.checks import Check
-from ..common.waiting import Delay, wait
+from ..common.waiting import Delay, Overdue, wait
 from ..host import Host, Unreachable, call_all
 from ..judge import Danger
 from ..run import Run, say
@@ -79,32 +79,36 @@ def leave_dangers(leaving: list[Host], staying: list[Host], kind: str) -> Iterat
                          "shutdown of the machine would.", None)
 
 
-def disks_await(run: Run, returned: list[Host], members: Collection[Host], may_fail: bool) -> None:
-    """Waits for the disks that Pacemaker has brought up on these nodes, once it is idle.
+def is_in_use(hosts: list[Host]) -> bool:
+    return bool(_ask(hosts)[0])
 
-    A disk that needs the administrator gets a warning.  The next Leave is judged anyway.
-    """
-    is_managed = functools.cache(_is_managed)
-    outlooks: list[tuple[Prospect, str]] = []
 
-    def look() -> Delay:
-        outlooks[:] = [outlook for volume in _ask(list(members))[0] for host in returned
-                       if (outlook := volume.outlook(host.name))
-                       and is_managed(host, volume.resource)]
-        awaited = [each for each in outlooks if each[0] in PATIENCE_S]
+class Return:
+    """The disks that Pacemaker brings up on returned nodes.  Pacemaker must be idle for a wait."""
+
+    def __init__(self, run: Run, returned: list[Host], members: list[Host]) -> None:
+        self.run, self.returned, self.members = run, returned, members
+        self.is_managed = functools.cache(_is_managed)
+        self.outlooks: list[tuple[Prospect, str]] = []
+
+    def _look(self) -> Delay:
+        self.outlooks = [outlook for volume in _ask(self.members)[0] for host in self.returned
+                         if (outlook := volume.outlook(host.name))
+                         and self.is_managed(host, volume.resource)]
+        awaited = [each for each in self.outlooks if each[0] in PATIENCE_S]
         return Delay(max((PATIENCE_S[prospect] for prospect, _ in awaited), default=0),
                      [f"The DRBD resource {text}" for _, text in awaited])
 
-    if run.dry:
-        return
-    try:
-        if look().faults:
-            run.step("wait until DRBD is UpToDate", returned)
-            wait("DRBD has not become UpToDate", look)
-    except Unreachable:
-        raise
-    except Failure as error:
-        if may_fail:
-            raise Failure(f"{error}\n{CONTINUE}") from None
-    for _, text in outlooks:
-        say(f"Warning: The DRBD resource {text} {CONTINUE}")
+    def disks_await(self) -> None:
+        """A disk that needs the administrator is not awaited.  The next Leave is judged anyway."""
+        if self.run.dry or not self._look().faults:
+            return
+        self.run.step("wait until DRBD is UpToDate", self.returned)
+        try:
+            wait("DRBD has not become UpToDate", self._look)
+        except Overdue as error:
+            raise Overdue(f"{error}\n{CONTINUE}") from None
+
+    def warn(self) -> None:
+        for _, text in self.outlooks:
+            say(f"Warning: The DRBD resource {text} {CONTINUE}")

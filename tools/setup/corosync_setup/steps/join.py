@@ -11,7 +11,7 @@ from ..cluster import equal_check
 from ..common.checks import Check, Refusal, refusing
 from ..common.constants import QDEVICE
 from ..common.fencing import DISK_UNKNOWN
-from ..common.waiting import until
+from ..common.waiting import Overdue, until
 from ..host import Host, call_all
 from ..judge import Danger, Picture, triggered_by_start
 from ..paths import Network
@@ -262,7 +262,11 @@ class Join(Step):
             self._members_await(plan, needs_quorum=True)
         if workload:
             workload.recovery_await(run, plan.members(plan.state), is_whole=False)
-            drbd.disks_await(run, hosts, plan.members(plan.state).values(), may_fail=False)
+            disks = drbd.Return(run, hosts, list(plan.members(plan.state).values()))
+            # The services have started, and no further node leaves, so a warning is enough.
+            with suppress(Overdue):
+                disks.disks_await()
+            disks.warn()
 
 
 class FirstJoin(Step):

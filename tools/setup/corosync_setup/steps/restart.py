@@ -74,5 +74,13 @@ class Restart(Join):
 
     def verify(self, plan: Plan) -> None:
         self._members_await(plan, plan.state.has_quorum)
-        plan.workload.recovery_await(plan.run, plan.members(plan.state), is_whole=True)
-        drbd.disks_await(plan.run, [self.host], plan.members(plan.state).values(), may_fail=True)
+        members = plan.members(plan.state)
+        disks = drbd.Return(plan.run, [self.host], list(members.values()))
+        # DRBD's agent can be told to give no score during a resynchronisation, which may take
+        # longer than the wait for a score.
+        if drbd.is_in_use(disks.members):
+            plan.workload.recovery_await(plan.run, members, is_whole=False)
+            disks.disks_await()
+        plan.workload.recovery_await(plan.run, members, is_whole=True)
+        disks.disks_await()
+        disks.warn()
