@@ -4,7 +4,7 @@
  * Keeps the evidence against nodes that answer probes, but block the ring because some other frames
  * are lost or their disk is late.  PROTOCOL.md section 10 has the rules.
  *
- *   M1  The fault lies with the smaller group: the nodes that lack a frame, or this node.
+ *   M1  The fault lies with the smaller group: the nodes that lack a frame, or those that have it.
  *   M2  A member's deadline is one span after the first evidence against that member.
  *   M3  A member is excluded only if the others could be quorate without it.
  *   M4  Promises to the member end at its deadline.
@@ -201,16 +201,16 @@ is_own_fault(const struct totem *t, struct nodebits lacking, size_t member_count
 
 void
 missing_observe(struct totem *t, enum missing_kind kind, struct nodebits lacking,
-    size_t member_count, uint64_t earliest_ns)
+    struct nodebits members, uint64_t earliest_ns)
 {
-	cs_assert(!nodebits_has(&lacking, SELF) && nodebits_count(&lacking) < member_count);
+	struct nodebits faulty = lacking;
+
+	cs_assert(!nodebits_has(&lacking, SELF) && nodebits_within(&lacking, &members));
 	cs_assert(missing_level(t) >= TOTEM_LEVEL_VERDICT);
-	if (is_own_fault(t, lacking, member_count)) {
-		missing_observe_node(t, SELF, kind, earliest_ns);
-		return;
-	}
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (nodebits_has(&lacking, slot))
+	if (is_own_fault(t, lacking, nodebits_count(&members)))
+		faulty = nodebits_minus(members, lacking);
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
+		if (nodebits_has(&faulty, slot))
 			missing_observe_node(t, slot, kind, earliest_ns);
 }
 

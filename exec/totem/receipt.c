@@ -96,7 +96,7 @@ frame_judge(struct totem *t)
 	/* Earlier releases give a node whose frames reach no other node half as long again. */
 	if (nodebits_count(&lacking) + 1 == ring->member_count)
 		wait_ns += wait_ns / 2;
-	missing_observe(t, MISSING_DATA, lacking, ring->member_count, stuck->since_ns + wait_ns);
+	missing_observe(t, MISSING_DATA, lacking, ring->set, stuck->since_ns + wait_ns);
 }
 
 /* --- the token --- */
@@ -159,7 +159,7 @@ token_judge(struct totem *t)
 		nodebits_add(&lacking, ring->slot[i]);
 	}
 	if (t->now_ns <= t->peer[successor(t)].receipt.denied_ns + 2 * paced_ask_ns(t))
-		missing_observe(t, MISSING_TOKEN, lacking, ring->member_count, t->now_ns);
+		missing_observe(t, MISSING_TOKEN, lacking, ring->set, t->now_ns);
 }
 
 /* --- the rounds --- */
@@ -220,13 +220,21 @@ receipts_watch(struct totem *t)
 
 /* --- receiving --- */
 
-/* A node may always report itself.  A report on another node counts only from a healthy sender. */
+/* A node may report itself, and the other nodes on its side of the fault.  Any other report counts
+ * only from a healthy sender. */
 static bool
 is_believed(const struct totem *t, uint32_t from, uint32_t slot)
 {
+	const bool reports_own_side = missing_is_current(t, from)
+	    && t->peer[from].missing.observer_id == t->peer[from].node_id;
+
 	if (!missing_concerns(t, from) || t->now_ns < t->peer[slot].cleared_ns + QUICK_NS / 4)
 		return false;
-	return slot == from || (peer_is_sound(t, from) && !missing_is_current(t, from));
+	if (slot == from)
+		return true;
+	if (!peer_is_sound(t, from))
+		return false;
+	return reports_own_side || (slot != SELF && !missing_is_current(t, from));
 }
 
 static void
@@ -234,7 +242,7 @@ finding_take(struct totem *t, uint32_t from, const struct wire_finding *finding)
 {
 	const uint32_t slot = peer_slot(t, finding->node_id);
 
-	if (slot == NO_SLOT || slot == SELF || finding->kind >= MISSING_KIND_COUNT)
+	if (slot == NO_SLOT || finding->kind >= MISSING_KIND_COUNT)
 		return;
 	if (!is_believed(t, from, slot))
 		return;
@@ -242,7 +250,7 @@ finding_take(struct totem *t, uint32_t from, const struct wire_finding *finding)
 	    .since_ns = t->now_ns - ns_sooner(t->now_ns, finding->age_ms * MS_NS),
 	    .earliest_ns = t->now_ns + finding->wait_ms * MS_NS,
 	    .observer_id = t->peer[from].node_id });
-	if (missing_is_due(t, slot))
+	if (slot != SELF && missing_is_due(t, slot))
 		t->timer[TIMER_WATCH] = t->now_ns;
 }
 

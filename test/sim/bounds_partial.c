@@ -176,7 +176,7 @@ quarantine_note(struct run *run, uint32_t keeper, uint32_t other, uint64_t span_
 	    span_ns / MS_NS);
 	if (run->sim->host[node].totem == NULL)
 		return;
-	partial_quarantine_check(run, keeper, node);
+	partial_quarantine_check(run, keeper, node, span_ns);
 	partial->node[node].quarantine_end_ns = ns_later(partial->node[node].quarantine_end_ns,
 	    now_ns + span_ns);
 	if (now_ns <= partial->active_ns + day_deadline_ns(run->day))

@@ -72,7 +72,7 @@ bool partial_is_one_ring(const struct run *run);
 
 /* bounds_partial_members.c */
 void partial_members_check(struct run *run);
-void partial_quarantine_check(struct run *run, uint32_t keeper, uint32_t node);
+void partial_quarantine_check(struct run *run, uint32_t keeper, uint32_t node, uint64_t span_ns);
 
 /* bounds_partial_waits.c */
 void partial_waits_check(struct run *run);

@@ -185,14 +185,17 @@ rings_check(struct run *run, uint32_t node)
 }
 
 void
-partial_quarantine_check(struct run *run, uint32_t keeper, uint32_t node)
+partial_quarantine_check(struct run *run, uint32_t keeper, uint32_t node, uint64_t span_ns)
 {
 	const struct episode *episode = partial_episode(run, node);
+	const bool is_retry = episode != NULL && span_ns <= SEC_NS;
 
 	if (is_recent(run, run->partial.node[node].dispensable_ns))
 		return;
 	if (is_unheard(episode) && episode->has_lasted
 	    && EXCUSED("partial: a node is silent or unheard for the failure timeout"))
+		return;
+	if (is_retry && EXCUSED("partial: a faulty node that is no member waits a second"))
 		return;
 	violation_note(run, VIOLATION_NEEDED_QUARANTINED, 0, 1u << node,
 	    "node %u begins a quarantine that keeps node %u out", keeper + 1, node + 1);

@@ -54,7 +54,8 @@ sick_quarantine(struct run *run)
 {
 	if (run->sim->now_ns == run->begun_ns + SEC_NS)
 		quarantine_notice(run->sim, &run->sim->host[HEALTHY_NODE], &(struct totem_output) {
-		    .notice = TOTEM_NOTICE_UNANSWERED, .node = SICK_NODE + 1, .value = SEC_NS });
+		    .notice = TOTEM_NOTICE_UNANSWERED, .node = SICK_NODE + 1,
+		    .value = 5 * SEC_NS });
 }
 
 static void

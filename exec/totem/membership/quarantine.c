@@ -62,7 +62,10 @@ quarantine_keeps_out(const struct totem *t, uint32_t slot)
 
 	if (t->now_ns < peer->retry_ns)
 		return true;
-	if (!quarantine_runs(t, slot) || peer->quarantine_kind == QUARANTINE_STALL)
+	if (peer->quarantine_kind != QUARANTINE_MISSING)
+		return peer->quarantine_kind == QUARANTINE_STRICT && quarantine_runs(t, slot);
+	/* If the node could return before a ring has formed, two faulty nodes could take turns. */
+	if (!quarantine_runs(t, slot) && !nodebits_has(&t->gather.accused, slot))
 		return false;
-	return peer->quarantine_kind == QUARANTINE_STRICT || quarantine_is_affordable(t, slot);
+	return quarantine_is_affordable(t, slot);
 }

@@ -208,31 +208,48 @@ facts_of(const struct totem *t, uint32_t slot, bool ring_yields)
 	    | (peer_is_sound(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_BOUNDS ? FACT_SOUND : 0);
 }
 
+/* The member's other waits begin when its disk has answered. */
+static void
+disk_observe(struct totem *t, uint32_t slot)
+{
+	struct peer *peer = &t->peer[slot];
+	const uint64_t since_ns = missing_is_pending(t, slot) ? peer->missing.since_ns : t->now_ns;
+
+	peer->awaited_ns = t->now_ns;
+	missing_observe_node(t, slot, MISSING_DISK, since_ns + wait_disk_ns(t));
+}
+
+static bool
+lacks_joins(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	if (peer_row_fresh(t, slot) && nodebits_has(&peer->row.given_up, SELF))
+		return false;
+	return t->now_ns >= peer->awaited_ns + probing_ns(t) && peer_grade(t, slot) == GRADE_PROMPT;
+}
+
 /* A member that answers probes but does not join is excluded when its wait ends.  The evidence
  * makes our promises end at about that time too. */
 static void
 evidence_look(struct totem *t, struct nodebits unfit, uint64_t unfit_until_ns)
 {
-	struct nodebits lacking = { { 0, 0 } };
-	size_t member_count = 1;
+	struct nodebits members = { { 0, 0 } }, lacking = members;
 
+	nodebits_add(&members, SELF);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		const struct peer *peer = &t->peer[slot];
-		const bool is_late = t->now_ns >= peer->awaited_ns + probing_ns(t);
-
-		if (!nodebits_has(&t->ours->set, slot) || peer->given_up != TOTEM_CAUSE_NONE)
+		if (!nodebits_has(&t->ours->set, slot) || t->peer[slot].given_up != TOTEM_CAUSE_NONE)
 			continue;
-		member_count++;
+		nodebits_add(&members, slot);
 		if (!nodebits_has(&t->gather.expected, slot) || !peer_is_sound(t, slot))
 			continue;
 		if (waits_for_its_disk(t, slot))
-			missing_observe_node(t, slot, MISSING_DISK,
-			    peer->awaited_ns + wait_disk_ns(t));
-		else if (nodebits_has(&unfit, slot) && is_late && peer_grade(t, slot) == GRADE_PROMPT)
+			disk_observe(t, slot);
+		else if (nodebits_has(&unfit, slot) && lacks_joins(t, slot))
 			nodebits_add(&lacking, slot);
 	}
 	if (!nodebits_empty(&lacking))
-		missing_observe(t, MISSING_JOIN, lacking, member_count, unfit_until_ns);
+		missing_observe(t, MISSING_JOIN, lacking, members, unfit_until_ns);
 }
 
 /* Our JOINs name the expected nodes, because the representative may be new and not wait for them.
