@@ -7,9 +7,10 @@ import atexit
 import gc
 import importlib
 import io
+import os
 import signal
 import sys
-from typing import TYPE_CHECKING, Any, Iterator
+from typing import TYPE_CHECKING, Any, Iterator, TextIO
 
 from . import Failure, Places
 
@@ -48,13 +49,30 @@ def interrupt(number: int, frame: object) -> None:
     raise KeyboardInterrupt
 
 
+class Output(io.FileIO):
+    """A reader that has gone, such as head, changes neither the work nor the exit status."""
+
+    def write(self, data: Any) -> int:
+        try:
+            return super().write(data)
+        except BrokenPipeError:
+            return len(data)
+
+
+def _output_open(number: int, usual: TextIO | None) -> TextIO:
+    if usual is None:
+        # The descriptor is closed, so a connection to a host would get its number.
+        os.dup2(os.open(os.devnull, os.O_RDWR), number)
+    return io.TextIOWrapper(io.BufferedWriter(Output(number, "w", closefd=False)),
+                            usual.encoding if usual else None, "backslashreplace",
+                            line_buffering=True)
+
+
 def _command(places: Places, version: str) -> int:
     from .common.waiting import Overdue
     from .options import Options
     from .run import SIGNALS, Run, reason, say
 
-    if isinstance(sys.stdout, io.TextIOWrapper):
-        sys.stdout.reconfigure(errors="backslashreplace")
     options = parser_make(version).parse_args(namespace=Options(places=places, version=version))
     run = Run(options.dry_run)
     for number in SIGNALS:
@@ -81,6 +99,7 @@ def main(places: Places, version: str) -> int:
     gc.set_threshold(OBJECTS_PER_COLLECTION)
     atexit.register(gc.freeze)      # A collection at the end would only take time.
     if sys.argv[1:2] != ["agent"]:
+        sys.stdout, sys.stderr = _output_open(1, sys.stdout), _output_open(2, sys.stderr)
         return _command(places, version)
     from .agent.server import serve
 
