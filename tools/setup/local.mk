@@ -70,6 +70,7 @@ setupcommandsdir = $(setupmodulesdir)/commands
 dist_setupcommands_DATA = \
 	tools/setup/corosync_setup/commands/__init__.py \
 	tools/setup/corosync_setup/commands/configure.py \
+	tools/setup/corosync_setup/commands/consequences.py \
 	tools/setup/corosync_setup/commands/device.py \
 	tools/setup/corosync_setup/commands/dissolve.py \
 	tools/setup/corosync_setup/commands/members.py \

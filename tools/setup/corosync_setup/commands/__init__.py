@@ -4,7 +4,7 @@
 
     members    init, add, remove and key
     dissolve   remove --dissolve
-    configure  set and link
+    configure  set and link, with consequences for their notes
     service    stop and start
 
     device, restart, sync, upgrade, witness: the commands of these names

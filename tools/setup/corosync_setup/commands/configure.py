@@ -20,6 +20,7 @@ from ..run import Run, say
 from ..settings import LINKS_MAX, Node, Settings
 from ..steps.load import NEW_KEY, Load, names_check
 from ..steps.plan import Plan
+from .consequences import consequences
 from .members import KEY_BYTES
 from .restart import pending
 
@@ -87,6 +88,8 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
         raise Refusal(Check.DIFFERENT_KEYS,
                       "The nodes would have different keys. Copy the new key file to all, or "
                       "delete it on all.")
+    for text in consequences(own, file):
+        say(f"Note: {text}")
     waiting = {key for host in plan.members(plan.present).values() for key in pending(files[host])}
     if waiting:
         run.advice.append(f"The daemons keep their {', '.join(sorted(waiting))} until you run: "
