@@ -52,6 +52,7 @@ EXTRA_DIST += test/cluster/pair.bash test/cluster/witness_pacemaker.test
 cluster_tests += test/cluster/setup.test test/cluster/setup_change.test
 cluster_tests += test/cluster/setup_files.test test/cluster/reports.test
 cluster_tests += test/cluster/setup_names.test test/cluster/setup_timeouts.test
+cluster_tests += test/cluster/setup_advice.test test/cluster/setup_rename.test
 EXTRA_DIST += test/cluster/setup_pacemaker.test test/cluster/commands.test \
 	test/cluster/commands.bash
 cluster_tests += test/cluster/setup_replicas.test test/cluster/setup_resources.test

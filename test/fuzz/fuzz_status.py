@@ -28,8 +28,8 @@ Answers = dict[str, tuple[int, str]]
 
 
 def remarks(**changes: str) -> str:
-    return json.dumps({"starts": True, "silence_ms": 5500, "excluded_ms": 5700, "reports": [],
-                       "changes": changes})
+    return json.dumps({"starts": True, "silence_ms": 5500, "excluded_ms": 5700, "changes": changes,
+                       "reports": [{"kind": "note", "text": "a note"}]})
 
 
 def answers(own: int, members: tuple[int, ...] = IDS, quorate: bool = True, **link: Any) -> Answers:
@@ -38,7 +38,8 @@ def answers(own: int, members: tuple[int, ...] = IDS, quorate: bool = True, **li
              + "".join(f"  {n}  1  A,V,NMW 10.0.0.{n}\n" for n in members) + "  0  2  Qdevice\n")
     links = [{"link": 0, "enabled": True, "connected": True, "loss_permille": 0, **link}]
     texts = {"votes": votes, "file": "totem {\n}\n", "key": "SECRET", "test": remarks(),
-             "fencing": json.dumps({"installed": True, "runs": True, "standby": ["2"]}),
+             "fencing": json.dumps({"installed": True, "runs": True, "standby": ["2"],
+                                    "nodes": ["2 n2"]}),
              "device": "State:\tConnected", "installed": "version '3.99+0.2.0'",
              "links": json.dumps({"nodes": [{"nodeid": 1, "local": own == 1, "links": links}]})}
     texts["names"] = "{}"

@@ -35,6 +35,7 @@ from corosync_setup.status import census, command as status, verdict  # noqa: E4
 IDS = 1, 2
 BLAME = r"corosync\.conf|corosync -t|files|differ|has no |not loaded|stopped|The key|fencing"
 PAIR = {"quorum.two_node": "1"}
+TIE = {"quorum.auto_tie_breaker": "1"}
 WITNESS = {settings.WITNESS: "/w", settings.WITNESS_ID: "1" * 10 + fallback.witness_suffix([*IDS])}
 TESTED = {"starts": True, "silence_ms": 4500, "excluded_ms": 4750, "reports": [], "changes": {}}
 STOPPED = {"pacemaker": (0, "LoadState=loaded ActiveState=inactive")}
@@ -56,14 +57,18 @@ class Pair:
         self.file = settings.Settings(Mock(), "totem {\n}\n", printed)
         witness = "".join(f"runtime.votequorum.witness.{line}\n" for line in (
             "state (str) = ok", "able (str) = 1 2") if settings.WITNESS in keys)
+        has_two_node = keys.keys() & {*PAIR, *TIE} == PAIR.keys()
+        votes = "Expected votes: 2\nTotal votes: 2\nQuorum: " + (
+            "1\nFlags: 2Node" if has_two_node else "2")
         self.programs: Programs = {part: (0, text) for part, text in {
-            "quorumtool": "Quorate: Yes\nMembership information\n 1 1 a\n 2 1 b\n",
+            "quorumtool": f"Quorate: Yes\n{votes}\nMembership information\n 1 1 a\n 2 1 b\n",
             "cfgtool": '{"nodes": []}', "qdevice": "State: Connected", "witness": witness,
             "corosync -v": "3.99+0.5.0", "exe -v": "3.99+0.5.0", "MainPID": "7", "--print": printed,
             "patience": "a (u32) = 1", "stats": "a (u32) = 1", "-t -c": json.dumps(TESTED),
             "pacemaker": "LoadState=loaded ActiveState=active", "crm_config": crm_config({}),
-            "=configuration": "<configuration/>",
+            "=configuration": "<configuration/>", "crm_node": "1 n1 member\n2 n2 member\n",
             "crm_mon": '<a><resource resource_agent="stonith:fence_ipmilan"/></a>'}.items()}
+        self.disk = Mock(f_bfree=1000, f_frsize=4096, f_files=9, f_ffree=9)
         self.good = self.lines({})
 
     def lines(self, changed: Programs) -> list[bytes]:
@@ -77,19 +82,23 @@ class Pair:
         with tempfile.TemporaryDirectory() as home, redirect_stdout(io.StringIO()) as output, \
                 patch.object(survey.Survey, "run", staticmethod(run)), \
                 patch.object(survey.libraries, "stale", lambda: ""), \
+                patch("os.statvfs", lambda path: self.disk), \
                 patch.multiple(fencing, SBD_FILES=[], SYSTEMD=home, CIB_FILE=f"{home}/none"):
             for name in "corosync.conf", "authkey":
                 Path(home, name).write_text(self.file.text)
             survey._take(Mock(file=Path(home, "corosync.conf")), "salt", 600, False, True)
         return output.getvalue().encode().splitlines()
 
-    def report(self, sent: dict[int, list[bytes]]) -> str:
+    def whole_report(self, sent: dict[int, list[bytes]]) -> verdict.Report:
         found = {number: findings.Findings() for number in IDS}
         for number, each in found.items():
             for line in sent.get(number, self.good):
                 each.take(line)
             each.file = self.file if each.text("file") else None
-        report = verdict.Verdict(dict(zip(IDS, self.file.nodes)), found).report()
+        return verdict.Verdict(dict(zip(IDS, self.file.nodes)), found).report()
+
+    def report(self, sent: dict[int, list[bytes]]) -> str:
+        report = self.whole_report(sent)
         return " ".join([report["status"], *report["problems"], *report.get("not_checked", [])])
 
     def with_both(self, changed: Programs) -> str:
@@ -106,7 +115,8 @@ class Answers(unittest.TestCase):
     def test_each_answer_is_lost_or_cut_short(self) -> None:
         for pair in map(Pair, (PAIR, WITNESS)):
             self.assertEqual(pair.report({}), "ok")
-            for line, rest in itertools.product(pair.good, (0, -3)):
+            needed = [line for line in pair.good if b'["space",' not in line]
+            for line, rest in itertools.product(needed, (0, -3)):
                 with self.subTest(line=line, rest=rest):
                     self.each_node(pair, [each[:rest] if each == line else each
                                           for each in pair.good], "in time")
@@ -137,6 +147,11 @@ class Answers(unittest.TestCase):
         self.assertEqual(Pair({}).with_both(first), "ok")
 
 
+def known_nodes(*attributes: str) -> Programs:
+    return {"crm_mon": (0, "<a><nodes>%s</nodes></a>" % "".join(
+        f"<node type='member' {each}/>" for each in attributes))}
+
+
 class Warnings(unittest.TestCase):
     def test_two_node_needs_fencing(self) -> None:
         for changed in ({"crm_config": (0, crm_config({"stonith-enabled": "false"}))},
@@ -151,6 +166,40 @@ class Warnings(unittest.TestCase):
             for stopped in IDS:
                 said = pair.report({stopped: pair.lines(STOPPED)})
                 self.assertEqual("The witness prefers" in said, stopped == preferred)
+
+    def test_two_node_without_effect_needs_no_fencing(self) -> None:
+        for changed in {"crm_mon": (0, "<a/>")}, STOPPED:
+            self.assertEqual(Pair({**PAIR, **TIE}).with_both(changed), "ok")
+
+    def test_the_preferred_node_must_not_be_in_standby(self) -> None:
+        for standby, expected in ((1, "^warning The witness prefers n1, which is in standby.*"
+                                   "witness --preferred n2 /w'"), (2, "^ok$")):
+            self.assertRegex(Pair(WITNESS).with_both(known_nodes(
+                f'id="{standby}" name="n{standby}" standby="true"')), expected)
+
+    def test_pacemaker_must_know_the_names_of_the_file(self) -> None:
+        for nodes, expected in ((['id="2" name="N2"', 'id="far" name="far"'], "^ok$"),
+                                (['id="2" name="old"'], "^warning .*renames old to n2")):
+            self.assertRegex(Pair({}).with_both(known_nodes(*nodes)), expected)
+
+    def test_no_controller_may_keep_an_old_name(self) -> None:
+        pair = Pair({})
+        for result, expected in (((0, "1 n1 member\n2 old member\n0 n2\n"), "^warning .*old to n2"),
+                                 ((102, "Could not connect"), "^ok$")):
+            self.assertRegex(pair.report({1: pair.lines({"crm_node": result})}), expected)
+
+    def test_wait_for_all_is_named_with_the_risk_of_its_remedy(self) -> None:
+        pair = Pair(PAIR)
+        for waits in 1, 0:
+            report = pair.whole_report({2: [], 1: pair.lines({
+                "quorumtool": (2, "Quorate: No\nExpected votes: 2\nTotal votes: 1\nQuorum: 1\n"
+                               "Flags: 2Node WaitForAll\nMembership information\n 1 1 a\n"),
+                "patience": (0, f"runtime.votequorum.wait_for_all_status (u8) = {waits}\n")})})
+            shown = "\n".join(status.screen({**report, "last_incident": None, "records_read": 1}))
+            self.assertEqual(report["status"], "critical")
+            for part in ("1 needed; wait_for_all waits for n2", "split brain",
+                         "quorum.cancel_wait_for_all u8 1"):
+                self.assertEqual(part in shown, bool(waits), shown)
 
     def test_a_start_and_a_reload_must_agree(self) -> None:
         def plan(own: str, peer: str) -> object:
@@ -230,6 +279,38 @@ class Advice(unittest.TestCase):
                 said = Pair(keys).with_both(changed)
             self.assertIn(danger, said)
             self.assertNotRegex(said, "corosync-|Run|Restore")
+
+
+class Remarks(unittest.TestCase):
+    def remarks(self, pair: Pair, changed: Programs) -> str:
+        report = pair.whole_report(dict.fromkeys(IDS, pair.lines(changed)))
+        self.assertEqual(report["status"], "ok")
+        shown = status.screen({**report, "last_incident": None, "records_read": True})
+        return "\n".join(line for line in shown if line.startswith("Remark:"))
+
+    def test_the_notes_of_the_daemon(self) -> None:
+        reports = [{"kind": "note", "text": "f:3: frames are encrypted with aes256, which also"},
+                   {"kind": "warning", "text": "f:9: unknown key {} quorum.two_nodes"}, 7, {}]
+        self.assertRegex(self.remarks(Pair(PAIR), tested(reports=reports)),
+                         r"\ARemark: +corosync -t on n1, n2: .*f:9: unknown key {} \S*nodes\Z")
+
+    def test_many_notes_fit_the_screen(self) -> None:
+        said = self.remarks(Pair(PAIR), tested(reports=[{"kind": "note", "text": f"{n}"}
+                                                        for n in range(30)]))
+        self.assertLess(said.count("\n"), 5)
+        self.assertIn("--json lists all 30 remarks", said)
+
+    def test_a_full_state_disk(self) -> None:
+        for blocks, inodes, free_inodes, is_full in ((0, 9, 9, True), (999, 9, 0, True),
+                                                     (999, 0, 0, False), (999, 9, 1, False)):
+            pair = Pair(PAIR)
+            pair.disk = Mock(f_bfree=blocks, f_frsize=4096, f_files=inodes, f_ffree=free_inodes)
+            self.assertEqual("/var/lib/corosync is full on n1, n2" in self.remarks(pair, {}),
+                             is_full)
+
+    def test_a_pair_that_survives_no_failure(self) -> None:
+        for keys, is_fragile in ({}, True), (TIE, True), (PAIR, False), (WITNESS, False):
+            self.assertEqual("can cost quorum" in self.remarks(Pair(keys), {}), is_fragile)
 
 
 class Waits(unittest.TestCase):

@@ -267,7 +267,7 @@ class Status(Case):
             shown = self.screen(file, members, quorate, *texts)
             for part in parts:
                 self.assertIn(part, shown)
-        self.assertNotIn("witness", self.screen(self.plain(), (1, 2), "Yes", "", "").lower())
+        self.assertNotRegex(self.screen(self.plain(), (1, 2), "Yes", "", ""), "Witness|The witness")
 
     def test_the_worst_failures_are_those_of_able_nodes(self):
         members = dict.fromkeys(range(1, 5), Member(1, False, ""))

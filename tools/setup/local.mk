@@ -11,6 +11,7 @@ dist_setupmodules_DATA = \
 	tools/setup/corosync_setup/addresses.py \
 	tools/setup/corosync_setup/carrier.py \
 	tools/setup/corosync_setup/cluster.py \
+	tools/setup/corosync_setup/denial.py \
 	tools/setup/corosync_setup/fallback.py \
 	tools/setup/corosync_setup/fallback_names.py \
 	tools/setup/corosync_setup/findings.py \
@@ -123,6 +124,7 @@ dist_setupstatus_DATA = \
 	tools/setup/corosync_setup/status/failover.py \
 	tools/setup/corosync_setup/status/failover_screen.py \
 	tools/setup/corosync_setup/status/proxmox.py \
+	tools/setup/corosync_setup/status/remarks.py \
 	tools/setup/corosync_setup/status/silences.py \
 	tools/setup/corosync_setup/status/unchecked.py \
 	tools/setup/corosync_setup/status/unloaded.py \

@@ -21,6 +21,7 @@ The modules here connect to the hosts, and make one model of the cluster:
     options     how a module declares its commands
     carrier     this program as one file, and the part of it that travels to the hosts
     host        the connection to an agent
+    denial      logins that ssh or sudo has refused
     reach       connecting to all nodes at the same time
     cluster     the nodes of this machine's cluster
     run         progress, and the rollback after a failure

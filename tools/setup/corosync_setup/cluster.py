@@ -18,7 +18,7 @@ from .common.fencing import Fencing
 from .common.questions import NEEDED_ANSWERS
 from .findings import Findings, best
 from .forecast import Forecast
-from .host import Host, Unreachable, call_all
+from .host import Denied, Host, Unreachable, call_all
 from .judge import Danger, Machine, Picture, weigh
 from .options import Options
 from .picture import picture_make
@@ -81,7 +81,7 @@ class Cluster:
     def connect(self, but: Node | None = None) -> Cluster:
         """Nodes that are down become `absent`."""
         nodes = [node for node in self.own.nodes if node != but]
-        self.hosts = self.gather(nodes)
+        self.hosts = self._reach_all(nodes)
         for host in self.hosts.values():
             if host.text is None:
                 raise Failure(f"{host.name} has no corosync.conf. Add it again, or remove it.")
@@ -89,12 +89,24 @@ class Cluster:
         members = self.partition()[0] if self.absent else []
         for node in self.absent:
             if node.id in members:
-                raise Refusal(Check.UNREACHABLE_MEMBER,
-                              f"{self.errors[node.id]}\n{node.names[0]} is a member, so the "
-                              "command must reach it. Repair ssh, or stop corosync there.")
+                error = self.errors[node.id]
+                remedy = "" if isinstance(error, Denied) else " Repair ssh, or stop corosync there."
+                raise Refusal(Check.UNREACHABLE_MEMBER, f"{error}\n{node.names[0]} is a member, so "
+                              f"the command must reach it.{remedy}")
+        self._denials_note(nodes)
         return self
 
     def gather(self, nodes: list[Node]) -> dict[int, Host]:
+        hosts = self._reach_all(nodes)
+        self._denials_note(nodes)
+        return hosts
+
+    def _denials_note(self, nodes: list[Node]) -> None:
+        errors = [error for node in nodes if isinstance(error := self.errors.get(node.id), Denied)]
+        for text in [*(error.cause for error in errors), *{error.remedy for error in errors}]:
+            say(f"Note: {text}")
+
+    def _reach_all(self, nodes: list[Node]) -> dict[int, Host]:
         say(f"Step: connect to {node_names(nodes)}.")
         hosts, errors = reach_all(self.options, self.local, nodes)
         self.errors.update(errors)
@@ -102,7 +114,8 @@ class Cluster:
             if error := errors.get(node.id):
                 if not isinstance(error, Unreachable):
                     raise error
-                say(f"Note: {str(error).splitlines()[0]}")
+                if not isinstance(error, Denied):
+                    say(f"Note: {str(error).splitlines()[0]}")
                 self.absent.append(node)
         return hosts
 

@@ -103,6 +103,13 @@ class Findings:
     def witness(self) -> WitnessState:
         return WitnessState.read(self.text("witness"))
 
+    def has_two_node(self) -> bool:
+        """Whether that setting is in effect in the running daemon."""
+        return bool(self.match("votes", r"^Flags:.*\b(2Node)\b"))
+
+    def waits_for_all(self) -> bool:
+        return bool(self.match("times", r"^runtime\.votequorum\.wait_for_all_status \(u8\) = (1)"))
+
     def patience_ms(self) -> int:
         """Returns the long silence while patience lasts, and otherwise 0."""
         lasts = self.match("times", r"^runtime\.patience\.until \(u64\) = ([1-9])")

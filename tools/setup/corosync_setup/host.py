@@ -21,6 +21,7 @@ from typing import IO, Any, Callable
 from . import Failure, Places, carrier
 from .common import delays, probe
 from .common.protocol import CONNECT_S, MARK, SILENCE_S, SURVEY_MARK, message_read
+from .denial import Denial, denial_find
 
 # ssh may pass the name to a shell, for example in a ProxyCommand.
 DESTINATION = re.compile(r"(\w[\w.-]*@)?[\w:][\w.:-]*", re.ASCII)
@@ -36,6 +37,13 @@ class TimedOut(Unreachable):
     pass
 
 
+class Denied(Unreachable):
+    def __init__(self, name: str, denial: Denial) -> None:
+        self.cause = f"corosync-setup cannot run on {name}: {denial.line}"
+        self.remedy = denial.remedy
+        super().__init__(f"{self.cause}\n{self.remedy}")
+
+
 def is_local(name: str) -> bool:
     own = socket.gethostname()
     return name in (own, own.partition(".")[0]) or any(map(probe.is_own, probe.resolve(name)))
@@ -49,7 +57,9 @@ def _proxmox_options(name: str) -> list[str]:
 
 def as_root(ssh: list[str], program: str) -> list[str]:
     """Returns the command that runs a constant line of sh as root, here or through ssh."""
-    script = f'set -- {program}; [ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'
+    # The errors of sudo must be in English, so that a denial is recognised.
+    script = (f'export LANGUAGE=en; set -- {program}; [ "$(id -u)" = 0 ] || set -- sudo -n "$@"; '
+              'exec "$@"')
     return [*ssh, "sh -c " + shlex.quote(script)] if ssh else ["sh", "-c", script]
 
 
@@ -131,6 +141,8 @@ class Host:
             self.process.wait(2)
         self.errors.seek(0)
         reason = self.errors.read().decode(errors="replace").strip() or "The connection has ended."
+        if denial := denial_find(reason):
+            return Denied(self.name, denial)
         remedy = ". Install that program." * reason.endswith("not found")
         if f"could not resolve hostname {self.name.lower()}:" in reason.lower():
             remedy = f". {probe.unresolved(self.name)}"

@@ -12,7 +12,7 @@ from typing import Callable, TypeVar
 
 from . import Failure
 from .common import probe
-from .host import Host, Unreachable
+from .host import Denied, Host, Unreachable
 from .options import Options
 from .settings import Node
 
@@ -67,7 +67,8 @@ def _first(options: Options, node: Node, asks: bool) -> Host:
             pending.add(attempts[-1])
         done, pending = wait(pending, HEAD_START_S if names and not asks else None, FIRST_COMPLETED)
         for attempt in done:
-            if not isinstance(attempt.exception(), Unreachable):
+            error = attempt.exception()
+            if isinstance(error, Denied) or not isinstance(error, Unreachable):
                 return attempt.result()
     raise Unreachable("\n".join(str(attempt.exception()) for attempt in attempts))
 

@@ -22,6 +22,8 @@ from typing import Any, Callable
 
 from .. import Failure
 from ..common import delays, probe, remarks
+from ..common.constants import STATE_DIRECTORY
+from ..common.edit import COMMENT, Text
 from ..common.programs import must
 from ..common.protocol import NOT_INSTALLED, SURVEY_MARK, UNREADABLE
 from ..common.questions import FIRST, PID, QUESTIONS, Method, When
@@ -31,6 +33,8 @@ from . import fence_delays, fencing, libraries, loaded, remarks as agent_remarks
 from .core import Agent, Requests
 from .files import text_read
 
+FREE_BYTES_MIN = 1 << 20
+
 
 class Survey:
     def __init__(self, agent: Agent, seconds: float, salt: str = "", with_failover: bool = False
@@ -38,6 +42,7 @@ class Survey:
         self.agent, self.salt, self.with_failover = agent, salt, with_failover
         self.file, self.end, self.lock = agent.file, time.monotonic() + seconds, Lock()
         self.text = ""
+        self.asked: list[str] = []
 
     def tell(self, name: str, status: int, text: str) -> None:
         assert name in QUESTIONS
@@ -70,6 +75,7 @@ class Survey:
             self.ask(name, source)
 
     def begin(self, asked: list[str]) -> None:
+        self.asked = asked
         try:
             self.text = text_read(self.file) or ""
             self.tell("file", 0 if self.text else 1, self.text)
@@ -86,6 +92,19 @@ class Survey:
 
     def libraries(self) -> None:
         libraries.look(self.tell, self.end - time.monotonic())
+
+    def space(self) -> None:
+        """Tells the path of the state directory if its file system is full."""
+        path = STATE_DIRECTORY
+        with suppress(Failure):
+            text = Text(self.text)
+            for item in text.find("system.state_dir"):
+                path = COMMENT.sub("", text.value(item)).strip("\"'")
+        with suppress(OSError, ValueError):
+            disk = os.statvfs(path)
+            lacks_inodes = disk.f_files > 0 and disk.f_ffree == 0
+            is_full = lacks_inodes or disk.f_bfree * disk.f_frsize < FREE_BYTES_MIN
+            self.tell("space", 0, path if is_full else "")
 
     def daemon(self) -> None:
         pid = self.ask("pid", PID).strip()
@@ -127,7 +146,12 @@ class Survey:
         self.tell("forecast", 0, json.dumps(answers))
 
     def fencing(self) -> None:
-        self.tell("fencing", 0, json.dumps(fencing.look(self.run)._asdict()))
+        facts = fencing.look(self.run)
+        self.tell("fencing", 0, json.dumps(facts._asdict()))
+        if "controller" in self.asked and facts.runs:
+            self.ask("controller", "crm_node --list")
+        elif "controller" in self.asked:
+            self.tell("controller", 0, "")
 
     def delays(self) -> None:
         found = fence_delays.look(self.run)

@@ -9,3 +9,4 @@ AUTHORITY = "qnetd-cacert.crt"
 REPLICA_TOOL = "corosync-replicatool"
 SILENCE_KEYS = "stats.silences."
 UIDGID = "uidgid.d"
+STATE_DIRECTORY = "/var/lib/corosync"       # unless system.state_dir names another

@@ -46,7 +46,8 @@ class Fencing(NamedTuple):
     @property
     def node_names(self) -> dict[int, str]:
         pairs = (str(node).partition(" ") for node in self.nodes)
-        return {int(number): name for number, _, name in pairs if number.isdecimal() and name}
+        return {int(number): name for number, _, name in pairs
+                if re.fullmatch("[0-9]{1,10}", number) and name}
 
     @classmethod
     def read(cls, text: str) -> Fencing | None:

@@ -112,6 +112,14 @@ def _pid(reply: Reply) -> str | None:
     return pid if pid.isdecimal() else None
 
 
+def _node_names(reply: Reply) -> dict[int, str] | None:
+    """crm_node fails while Pacemaker starts or stops."""
+    rows = re.findall(r"^([0-9]{1,10}) (\S*)", reply.text, re.M)
+    if reply.text and not rows:
+        return None
+    return {int(number): name for number, name in rows if name not in ("", "(null)")}
+
+
 FIRST = Method("begin")     # It ends before the other questions are asked.
 QUESTIONS: dict[str, Question] = {
     "asked": Question(FIRST, _asked, "the list of checks"),
@@ -125,7 +133,8 @@ QUESTIONS: dict[str, Question] = {
     "installed": Question("corosync -v", _version, "the version", when=When.STATUS),
     "witness": Question(f"corosync-cmapctl {KEYS}", _keys_or_nothing, "the witness",
                         needs_daemon=True),
-    "times": Question("corosync-cmapctl runtime.config.totem. runtime.patience.", _keys_or_nothing,
+    "times": Question("corosync-cmapctl runtime.config.totem. runtime.patience. "
+                      "runtime.votequorum.wait_for_all_status", _keys_or_nothing,
                       "the daemon's timeouts", needs_daemon=True),
     "silences": Question(f"corosync-cmapctl -m stats {SILENCE_KEYS}", _keys_or_nothing,
                          "the silences", needs_daemon=True, when=When.FAILOVER),
@@ -140,7 +149,10 @@ QUESTIONS: dict[str, Question] = {
     "key": Question(Method("key"), _any_text, "the key"),
     "fencing": Question(Method("fencing"), lambda reply: Fencing.read(reply.text),
                         "Pacemaker and sbd", is_needed=True),
+    "controller": Question(Method("fencing"), _node_names, "Pacemaker's nodes", when=When.STATUS),
     "libraries": Question(Method("libraries"), _any_text, "the libraries", when=When.STATUS),
+    "space": Question(Method("space"), _any_text, "the state directory",
+                      when=When.STATUS, is_optional=True),
     "switch": Question(Method("switch"), _any_text, "the switch", when=When.SWITCH),
     "proxmox": Question(Method("proxmox"), _any_text, "the proxmox", when=When.PROXMOX),
     "forecast": Question(Method("forecast"), lambda reply: json_read(reply.text, dict) or None,

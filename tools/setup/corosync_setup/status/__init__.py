@@ -7,6 +7,7 @@
     verdict          the conclusions
     unchecked        the answers that are missing, and why
     unloaded         the dangers of files that the daemons have not loaded
+    remarks          the notes about a host that do not change the result
     proxmox          the advice that does not work there
     failover         the conclusions of --failover
     failover_screen  their screen

@@ -19,6 +19,7 @@ from typing import Any, cast
 from .. import Failure, carrier
 from ..agent.core import Agent
 from ..common import probe
+from ..denial import denial_find
 from ..findings import TOO_SLOW, Findings
 from ..host import DESTINATION, Host, TimedOut, Unreachable, is_local
 from ..options import Options
@@ -55,6 +56,8 @@ class Visit(Host):
             found.error = TOO_SLOW
         except Unreachable:
             errors = [text for text in self.log().splitlines() if not CHATTER.match(text)]
+            if denial := denial_find("\n".join(errors)):
+                errors = [denial.line]
             found.error = errors[-1] if errors else "The connection has ended."
 
 
@@ -134,16 +137,19 @@ class Census:
         later = time.monotonic() + self.options.wait / 5
         while time.monotonic() < self.deadline:
             have_ended = all(each.done() for each in attempts.values())
+            has_failed = attempts[first].done()
             if winner := next((name for name in attempts if found[name].answers), None):
                 self.found[node.id] = found[winner]
                 return attempts[winner].result()
             # The daemon knows the address of a member also without a name server.
             member = self.local.view().members.get(node.id)
             untried = {*node.names, member.address if member else first} - set(attempts)
+            if denied := [name for name in attempts if denial_find(found[name].error)]:
+                self.found[node.id], untried = found[denied[0]], set()
             if have_ended and not untried:
                 return
             is_stuck = time.monotonic() > later and not self._is_greeted(first)
-            for name in untried if attempts[first].done() or is_stuck else ():
+            for name in untried if has_failed or is_stuck else ():
                 found[name] = Findings()
                 attempts[name] = background(attempt, name)
             time.sleep(TICK_S)

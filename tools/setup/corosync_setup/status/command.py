@@ -13,6 +13,7 @@ from pathlib import Path
 
 from .. import Failure
 from ..common import delays
+from ..denial import denial_find
 from ..findings import Findings
 from ..options import Commands, Options
 from ..run import Run, reason, say
@@ -25,7 +26,7 @@ from .verdict import Report, Verdict, some
 LEVELS = "ok", "warning", "critical", "unknown"     # as the plugins of Nagios count them
 # The parts of the time after which the hosts, and then their records, are given up.
 HOSTS_SHARE, RECORDS_SHARE = 0.72, 0.86
-ROWS_MAX, PROBLEMS_MAX = 8, 8
+ROWS_MAX, PROBLEMS_MAX, REMARKS_MAX = 8, 8, 4
 NO_CLUSTER = "This machine is in no cluster. Run the command on a member."
 
 
@@ -69,7 +70,9 @@ def _report(options: Options) -> Report:
             and subprocess.call(["sudo", "-v"]) == 0):
         census = _census(options, time.monotonic())
     if not census.local.answers:
-        raise Failure(f"This machine cannot be asked: {census.local.error}")
+        denial = denial_find(census.local.error)
+        raise Failure(f"This machine cannot be asked: {census.local.error}"
+                      + (f". {denial.remedy}" if denial else ""))
     if not census.nodes:
         raise Failure(_why_no_nodes(census.local))
     if census.local.file and census.local.file.is_example:
@@ -111,7 +114,15 @@ def _quorum(quorum: Report) -> str:
         text += f", {quorum['votes']} of {quorum['expected']} votes, {quorum['needed']} needed"
     if quorum["quorate"]:
         text += f"; bears {count} more node failure{'s' * (count != 1)}"
+    if quorum["waits_for"]:
+        text += f"; wait_for_all waits for {some(quorum['waits_for'])}"
     return text
+
+
+def _first(lines: list[str], most: int, noun: str) -> list[str]:
+    if len(lines) <= most:
+        return lines
+    return [*lines[:most - 1], f"--json lists all {len(lines)} {noun}."]
 
 
 def _device(device: Report | None) -> str:
@@ -169,13 +180,13 @@ def screen(report: Report) -> list[str]:
             "Last incident": _incident(report)}
     if all(node["config_version"] is None for node in nodes):
         rows.update(Device="unknown", Keys="unknown")
-    if len(problems) > PROBLEMS_MAX:
-        problems = [*problems[:PROBLEMS_MAX - 1], f"--json lists all {len(problems)} problems."]
     body = failover_screen.screen(report["failover"]) if "failover" in report else [
         *_table(nodes), "", *(f"{label + ':':15}{text}" for label, text in rows.items())]
     return [f"{head}: {report['cluster'] or 'The cluster'} has {'no ' * (not quorum['quorate'])}"
             f"quorum, with {len(quorum['members'])} of {len(nodes)} nodes.",
-            *(f"  {problem}" for problem in problems), "", *body,
+            *(f"  {problem}" for problem in _first(problems, PROBLEMS_MAX, "problems")), "", *body,
+            *(f"{'Remark:':15}{text}"
+              for text in _first(report["remarks"], REMARKS_MAX, "remarks")),
             *(f"{'Not checked:':15}{remark}" for remark in report["not_checked"])]
 
 

@@ -14,12 +14,13 @@ from ..common.programs import command_within
 from ..common.questions import json_read
 from ..common.quorum import YES, predict
 from ..common.sides import HOME
+from ..denial import denial_find
 from ..findings import TOO_SLOW, Findings, best, library_problems
 from ..forecast import Forecast
 from ..options import Options
-from ..picture import picture_make
+from ..picture import picture_make, renamings
 from ..settings import OWN_KEYS, WITNESS, WITNESS_PREFERRED, Node, Settings
-from . import proxmox, unloaded
+from . import proxmox, remarks, unloaded
 from .unchecked import MORE_TIME, Unchecked, name_problems
 
 Report = dict[str, Any]
@@ -68,7 +69,7 @@ class Verdict:
         self.line = line
         self.problems: list[str] = []
         self.found = {number: self._identified(number, found[number], nodes) for number in nodes}
-        self.remarks: list[str] = []
+        self.not_checked: list[str] = []
         members = {number for each in self.found.values() for number in each.view().members}
         self.unchecked = {number: Unchecked(each, number in members)
                           for number, each in self.found.items() if each.answers}
@@ -84,6 +85,7 @@ class Verdict:
         self.picture = picture_make(self.names, self.found, self.view, self.source,
                                     Forecast(self._prediction))
         self.unloaded_dangers = self._unloaded_dangers()
+        self.renamed = renamings(self.picture.pacemaker_names, self.file) if self.file else []
 
     def _unloaded_dangers(self) -> list[str]:
         is_judged = self.source in self.names.keys() & self.view.members.keys()
@@ -171,6 +173,39 @@ class Verdict:
                 "version": running or installed, "installed_version": installed,
                 "config_version": found.file.version if found.file else None}
 
+    def _members(self) -> dict[int, Findings]:
+        return {number: self.found[number] for number in self.names if number in self.view.members}
+
+    def _has_two_node(self) -> bool:
+        return any(each.has_two_node() for each in self._members().values())
+
+    def _awaited(self) -> list[str]:
+        """Returns the absent nodes, if the votes would be enough without wait_for_all."""
+        view = self.view
+        has_votes = 0 < (view.needed or 0) <= (view.votes or 0)
+        waits = any(each.waits_for_all() for each in self._members().values())
+        if view.quorate or not has_votes or not waits:
+            return []
+        return [name for number, name in self.names.items() if number not in view.members]
+
+    def _wait_text(self, awaited: list[str]) -> str:
+        origin = ", the default with two_node," if self._has_two_node() else ""
+        return (f"wait_for_all{origin} withholds quorum until {some(awaited)} can join. Boot each "
+                f"missing machine, or run '{self.line('start', *awaited)}'. Cancelling the wait "
+                f"can cause a split brain, unless {some(awaited)} stays powered off until the "
+                f"network works. In that case, run on {self.names[min(self._members())]}: "
+                "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+
+    def _pair_remarks(self, quorum: Report) -> list[str]:
+        """A device or a witness that does not help is a problem already."""
+        is_whole_pair = quorum["quorate"] and len(self.names) == len(self._members()) == 2
+        if not is_whole_pair or not self.file or quorum["failures_borne"]:
+            return []
+        if self.file.has_device or self.file.has_witness or self._has_two_node():
+            return []
+        return ["The failure of one node can cost quorum. Run 'corosync-setup witness PATH'. Or "
+                "run 'corosync-setup device add HOST'."]
+
     def _quorum(self) -> Report:
         view = self.view
         rivals = [self.names[number] for number, other in self.views.items()
@@ -181,8 +216,11 @@ class Verdict:
             self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
         if not view.quorate:
             self.problems.append("No node that has answered has quorum.")
+        if awaited := self._awaited():
+            self.problems.append(self._wait_text(awaited))
         return {"quorate": view.quorate, "split": bool(rivals), "members": sorted(view.members),
                 "votes": view.votes, "expected": view.expected, "needed": view.needed,
+                "waits_for": awaited,
                 "failures_borne": max(0, self._failures_borne() - hung - has_relay)}
 
     def _paths(self) -> list[Report]:
@@ -239,7 +277,7 @@ class Verdict:
 
     def _loading(self, found: Findings) -> str:
         """Returns the advice for a file that is not in use.  A danger has its own remedy."""
-        if self.unloaded_dangers:
+        if self.unloaded_dangers or self.renamed:
             return ""
         needs_restart = any(need != "reload" for need in found.pending().values())
         return f" Run: {self.line('restart' if needs_restart else 'sync')}"
@@ -295,28 +333,46 @@ class Verdict:
         members = {number: each for number, each in facts.items() if number in self.view.members}
         if self.file and self.file.has_witness:
             self._preference_check(self.file, members)
-        elif self.file:
-            self._two_node_check(self.file, members)
+        elif members and self._has_two_node():
+            self._two_node_check(members)
+        if self.file:
+            self._names_check(self.file)
+
+    def _names_check(self, file: Settings) -> None:
+        """A renamed node writes its new name into the CIB, but other controllers keep the old."""
+        stale = {text: None for each in self._members().values()
+                 for text in renamings(each.read("controller") or {}, file)}
+        if self.renamed:
+            self.problems.append(
+                f"corosync.conf renames {some(self.renamed)}, so Pacemaker may recover no "
+                f"resource. Restore the name in all files, and run '{self.line('sync')}'. RENAMING "
+                "A NODE in corosync-setup(8) has the safe procedure.")
+        elif stale:
+            self.problems.append(
+                f"Pacemaker has both names since the change of {some([*stale])}, so it may recover "
+                "no resource. RENAMING A NODE in corosync-setup(8) describes the repair.")
 
     def _preference_check(self, file: Settings, members: dict[int, Fencing]) -> None:
         named = file.keys.get(WITNESS_PREFERRED, "")
         preferred = int(named) if named.isdecimal() else min(file.votes)
-        if not any(each.runs for each in members.values()):
+        serving = [number for number, each in members.items()
+                   if each.runs and not self.picture.machines[number].is_standby]
+        if not serving or preferred in serving or preferred not in members:
             return
-        if preferred in members and not members[preferred].runs:
-            self.problems.append(
-                f"The witness prefers {self.names[preferred]}, where Pacemaker is stopped, so a "
-                f"split can stop all resources. Run '{self.line('start', self.names[preferred])}'. "
-                "Or name another node with 'corosync-setup witness --preferred'.")
+        name = self.names[preferred]
+        if members[preferred].runs:
+            fault, remedy = "which is in standby", "End its standby"
+        else:
+            fault, remedy = "where Pacemaker is stopped", f"Run '{self.line('start', name)}'"
+        other = self.line("witness", "--preferred", self.names[serving[0]], file.keys[WITNESS])
+        self.problems.append(f"The witness prefers {name}, {fault}, so a split can stop all "
+                             f"resources. {remedy}. Or run '{other}'.")
 
-    def _two_node_check(self, file: Settings, members: dict[int, Fencing]) -> None:
-        is_pair = file.is_on("quorum.two_node") and len(self.names) == 2 and not file.has_device
-        if not is_pair or not members:
-            return
+    def _two_node_check(self, members: dict[int, Fencing]) -> None:
         managers = [each for each in members.values() if each.runs]
         if not managers:
-            self.remarks.append("Fencing, because Pacemaker does not run. two_node needs it, as "
-                                "both nodes keep quorum after a split.")
+            self.not_checked.append("Fencing, because Pacemaker does not run. two_node needs it, "
+                                    "as both nodes keep quorum after a split.")
         elif any(each.lacks_fencing for each in managers):
             self.problems.append("With two_node, both nodes keep quorum after a split, but "
                                  "Pacemaker has no fencing. Configure a fence device, and enable "
@@ -342,8 +398,10 @@ class Verdict:
             return {"status": "unknown",
                     "problems": [f"No daemon has told its members{why}", *self.problems, *gaps]}
         quorum, nodes = self._quorum(), [self._node(number) for number in self.names]
+        denials = [denial_find(self.found[number].error) for number in self.names]
+        self.problems += sorted({each.remedy for each in denials if each})
         self.problems += self.unloaded_dangers + gaps
-        self.remarks += self._merged({n: each.remarks() for n, each in self.unchecked.items()})
+        self.not_checked += self._merged({n: each.remarks() for n, each in self.unchecked.items()})
         self.problems += self._merged({n: _address_changes(each) for n, each in self.found.items()
                                        if not name_problems(each)})
         if len({node["version"] for node in nodes} - {None}) > 1:
@@ -356,8 +414,12 @@ class Verdict:
             parts["witness"] = witness
         self._pacemaker_check()
         self._dangers_check()
+        notes = self._pair_remarks(quorum) + self._merged(
+            {number: remarks.of_host(each) for number, each in self.found.items()})
         if self.picture.is_proxmox:
             self.problems = [*map(proxmox.without_advice, self.problems)]
+            notes = [*map(proxmox.without_advice, notes)]
         level = ("critical" if quorum["split"] or not quorum["quorate"] else
                  "warning" if self.problems else "ok")
-        return {"status": level, "problems": self.problems, **parts, "not_checked": self.remarks}
+        return {"status": level, "problems": self.problems, **parts, "remarks": notes,
+                "not_checked": self.not_checked}

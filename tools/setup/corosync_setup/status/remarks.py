@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""What status mentions about one host without a change of its result."""
+from __future__ import annotations
+
+from typing import Iterator
+
+from ..findings import Findings
+
+# The daemon notes this for each encrypted cluster.
+USUAL_NOTE = "frames are encrypted with"
+
+
+def _of_daemon(found: Findings) -> Iterator[str]:
+    """An error is a problem already, and may quote a line with a secret."""
+    said = found.remarks()
+    for report in said.reports if said else ():
+        if not isinstance(report, dict) or report.get("kind") not in ("warning", "note"):
+            continue
+        if USUAL_NOTE not in (text := str(report.get("text"))):
+            yield f"corosync -t on {{}}: {report['kind']}: {text}"
+
+
+def of_host(found: Findings) -> list[str]:
+    """Returns sentences with {} in place of the node."""
+    remarks = [*_of_daemon(found)]
+    if path := found.text("space"):
+        remarks.insert(0, f"The file system of {path} is full on {{}}, so corosync cannot store "
+                       "its state and its flight records.")
+    return remarks
