@@ -6,7 +6,7 @@ from __future__ import annotations
 from .. import Failure, past
 from ..cluster import Cluster, node_names
 from ..common.checks import Check, Refusal, offer
-from ..host import Host
+from ..host import Host, call_all
 from ..options import Options
 from ..run import Run, names, reason
 from ..services import qdevice
@@ -21,6 +21,17 @@ def last_file(cluster: Cluster, host: Host) -> Settings | None:
     return cluster.read(host, text) if text else None
 
 
+def _unlisted_check(cluster: Cluster, hosts: list[Host]) -> None:
+    """An older file may have replaced the one with which a member has joined."""
+    members = {number for numbers, _ in call_all(hosts, "status") for number in numbers}
+    unlisted = sorted(members - {node.id for node in cluster.own.nodes})
+    with cluster.options.checking(Check.PARTIAL_DISSOLVE):
+        if unlisted:
+            raise Failure(f"The node list lacks the member with the id {unlisted[0]}, which would "
+                          "keep running. Restore the previous file, and run: "
+                          + cluster.options.line("sync", "--from", "NODE"))
+
+
 def _files(cluster: Cluster, run: Run) -> list[Settings]:
     """This machine may have been removed while it was off, and must not end the others' cluster."""
     own, hosts = cluster.own, cluster.gather(cluster.own.nodes)
@@ -33,6 +44,7 @@ def _files(cluster: Cluster, run: Run) -> list[Settings]:
                       f"The node list of this machine is not that of {names(others)}. Run "
                       "'corosync-setup sync' or 'remove' on a member first. To clear only this "
                       f"machine, run: {past.BY_HAND}")
+    _unlisted_check(cluster, list(hosts.values()))
     if absent := node_names(cluster.absent):
         if not cluster.options.accepts(Check.PARTIAL_DISSOLVE):
             raise Refusal(Check.PARTIAL_DISSOLVE,

@@ -141,7 +141,8 @@ def _newcomer(cluster: Cluster, host: Host, running: dict[int, Host]) -> Node:
         network.address_towards(host, link, used.get(str(link))) for link in model.addresses]
     if len(addresses) != len(model.addresses):
         raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
-    number = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before()) + 1
+    known = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before())
+    number = max(known, *cluster.partition()[0]) + 1    # The files may lack a member.
     return _node_make(host, number, dict(zip(model.addresses, addresses)))
 
 

@@ -31,7 +31,7 @@ def stop(options: Options, run: Run) -> str:
     chosen, plan = cluster.named(), Plan(cluster, run)
     say("Step: check that the others can go on.")
     staying = {n: host for n, host in plan.members(plan.present).items() if n not in chosen}
-    ends_all = plan.present.has_quorum and not staying
+    ends_all = plan.present.has_quorum and chosen.keys() >= set(plan.present.members)
     steps = [Leave({number: host}, is_judged=not ends_all) for number, host in chosen.items()]
     plan.check(*steps)
     if ends_all and not options.accepts(Check.WHOLE_CLUSTER):

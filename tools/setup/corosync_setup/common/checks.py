@@ -37,7 +37,7 @@ class Check(Enum):
     IDLE_WITNESS = OVERRIDABLE, ALL, "The witness would not fit the nodes or their votes."
     WHOLE_CLUSTER = OVERRIDABLE, {"stop"}, "All members would stop."
     PARTIAL_DISSOLVE = OVERRIDABLE, {"remove"}, (
-        "An unreachable node would keep the configuration of a dissolved cluster.")
+        "An unreachable or unlisted node would keep the configuration of a dissolved cluster.")
     UNCHECKED_MEMBER = OVERRIDABLE, {"remove"}, (
         "A member would be removed although ssh does not reach it.")
     UNANSWERED = OVERRIDABLE, ALL, "corosync or Pacemaker has not answered in time."

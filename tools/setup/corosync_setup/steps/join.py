@@ -119,6 +119,16 @@ class Join(Step):
         self._not_loaded(plan, peer, _unloaded(file, loaded, (number, peer)) if has_copy else
                          next((found[0] for found in fallback_names.unloaded(pending)), None))
 
+    def _list_check(self, plan: Plan, before: Picture) -> None:
+        """The command does not reach a member that its file lacks, so that one is no peer."""
+        unlisted = [number for number in before.members if number not in self.file.votes]
+        with plan.options.checking(Check.NOT_LOADED):
+            if unlisted and self.file.has_list:
+                raise Failure(f"The file of {self.file.host.name} lacks the member with the id "
+                              f"{unlisted[0]}, so a node that starts with it could not join. "
+                              "Restore the previous file, and run: "
+                              + plan.options.line("sync", "--from", "NODE"))
+
     def _key_check(self, plan: Plan) -> None:
         """The file of a member shows the key in use, unless its daemon has another one."""
         found, peers = plan.cluster.found, self._peers(plan)
@@ -161,6 +171,8 @@ class Join(Step):
         equal_check([self.files[number] for number in joining])
         # A reload may have passed a new name to the daemons, but never to Pacemaker.
         _renamings_refuse(plan, renamings(plan.state.pacemaker_names, self.file))
+        if joining and not self._peers(plan):
+            self._list_check(plan, before)
         for number in joining:
             for peer in self._peers(plan):
                 self._file_check(plan, number, peer)

@@ -40,7 +40,7 @@ def _harm_check(host: Host) -> None:
 def quorum_faults(file: Settings, after: Picture, staying: dict[int, Host]) -> list[str]:
     """Says why these members would lose quorum."""
     answer = after.answer
-    if not staying:
+    if not after.members:
         return ["It is the only member."]
     if answer.quorum == WITNESS:
         return witness_state.trial(file, staying)
