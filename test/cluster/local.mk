@@ -60,6 +60,7 @@ cluster_tests += test/cluster/setup_placement.test
 EXTRA_DIST += test/cluster/setup_placement.py
 cluster_tests += test/cluster/matrix.test
 EXTRA_DIST += test/cluster/matrix.bash test/cluster/matrix_forced.bash \
+	test/cluster/matrix_jobs.bash test/cluster/matrix_drbd test/cluster/matrix_advice.py \
 	test/cluster/matrix_cells.py test/cluster/matrix_model.py
 cluster_tests += test/cluster/setup_failover.test test/cluster/setup_past.test
 cluster_tests += test/cluster/setup_power.test

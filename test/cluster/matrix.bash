@@ -27,8 +27,10 @@ matrix_begin()
 	printf '%s\n' SBD_{WATCHDOG_{DEV=/dev/null,TIMEOUT=15},MOVE_TO_ROOT_CGROUP=no} \
 	    SBD_{PACEMAKER,SYNC_RESOURCE_STARTUP}=yes "SBD_OPTS=$sbd_options" \
 	    > "$system/etc/default/sbd"
-	mkdir "$work/storage"
-	ln -s "$work/storage" "$system/usr/share/storage"
+	mkdir "$work/storage" "$work/mirror"
+	ln -s "$work/storage" "$work/mirror" "$system/usr/share/"
+	install "$here/matrix_drbd" "$agents/usr/lib/ocf/resource.d/test/mirror"
+	install "$here/matrix_drbd" "$agents/usr/sbin/drbdsetup"
 	printf '%s\n' "ControlMaster auto" "ControlPath /run/ssh-%h" "ControlPersist 600" \
 	    >> "$system/etc/ssh/ssh_config"
 	head -c 256 /dev/urandom > "$work/authkey"
@@ -153,7 +155,7 @@ state_print()
 	local i
 	files
 	ls "$work/storage"
-	cat "$work/events"
+	cat "$work/events" "$work/mirror"/*.role 2> /dev/null
 	for i in "${nodes[@]}"; do
 		stat -c '%n %y' "/proc/${boot[i]}/root/run/corosync"/corosync.{pid,conf.used}
 	done 2> /dev/null
@@ -167,7 +169,7 @@ conf_print()
 {
 	local i first=10.77.0. second=10.78.0.
 	! is_disturbed_by names || first=first second=second
-	printf '%s\n' "totem {" "version: 2" "cluster_name: matrix" "config_version: 1" \
+	printf '%s\n' "totem {" "version: 2" "cluster_name: matrix" "config_version: 2" \
 	    "crypto_cipher: aes256" "crypto_hash: sha256"
 	printf 'interface {\nlinknumber: %s\nmcastport: %s\n}\n' 0 5405 1 5406
 	printf '%s\n' "}" "logging {" "to_syslog: yes" "}" "nodelist {"
@@ -223,7 +225,7 @@ cluster_start()
 	for i in 1 2 3 4; do
 		machine_clear "$i"
 	done
-	rm -f "$work/storage"/*
+	rm -f "$work"/{storage,mirror}/*
 	: > "$work/events"
 	versions_choose || return
 	files_write
@@ -240,7 +242,7 @@ cluster_start()
 # Keeps the running daemons if only their files were disturbed.
 cluster_provide()	# SHAPE DISTURBANCE[+DISTURBANCE]
 {
-	local each only_files='^(none|[a-z]+@[a-z0-9]+)$' from_start='names|older|blocked'
+	local each only_files='^(none|reverted|[a-z]+@[a-z0-9]+)$' from_start='names|older|blocked'
 	[ "$is_spoilt$shape $disturbances" != "$1 $2" ] || return 0
 	[[ $shape == "$1" && $disturbances =~ $only_files && ! $2 =~ $from_start ]] || is_spoilt=yes
 	shape=$1 disturbances=$2
@@ -277,6 +279,22 @@ disturb_older() { [ "$(in_machine 1 corosync -v)" != "$(in_machine 2 corosync -v
 disturb_votes() { files_edit "$1" 's/^quorum {/&\nexpected_votes: 4/'; }
 disturb_port() { files_edit "$1" 's/port: 5405/port: 5600/; s/port: 5406/port: 5601/'; }
 disturb_address() { networks_close && files_edit "$1" '/_addr/ { s/\.77/.81/; s/\.78/.82/; }'; }
+
+# Prints the file from before the last node or the device was added.
+older_conf_print()	# PRESENT-SHAPE
+{
+	local shape=pair nodes=(1 2)
+	[ "$1" != pair ] || shape=single nodes=(1)
+	conf_print | sed 's/config_version: 2/config_version: 1/'
+}
+
+disturb_reverted()
+{
+	local i
+	for i in "${nodes[@]}"; do
+		older_conf_print "$shape" > "$(file "$i")"
+	done
+}
 
 # The firewall of n2 passes only link 1, or nothing.
 disturb_closed() { udp_drop 2 "udp dport != 5406" && until_true 30 slowly has_dead_link 1; }
@@ -327,12 +345,61 @@ disturb_maintained()
 	disturb_managed && in_machine 1 crm_attribute --node n2 --name maintenance --update true
 }
 
-# The whole cluster is in maintenance, and the instance on n2 has outlived its Pacemaker.
+# The whole cluster is in maintenance.
+disturb_maintenance()
+{
+	disturb_managed && in_machine 1 crm_attribute --name maintenance-mode --update true
+}
+
+# The instance on n2 has also outlived its Pacemaker.
 disturb_unmanaged()
 {
-	disturb_managed && in_machine 1 crm_attribute --name maintenance-mode --update true &&
-		in_machine 2 systemctl stop pacemaker &&
+	disturb_maintenance && in_machine 2 systemctl stop pacemaker &&
 		until_true 60 slowly status_has 1 current_dc present=true
+}
+
+disturb_standby()
+{
+	disturb_managed && in_machine 1 crm_attribute --node n2 --name standby --update true &&
+		until_true 60 slowly instances_are $((${#nodes[@]} - 1))
+}
+
+disturb_preferred() { succeeds witness /usr/share/storage/witness --preferred n2; }
+
+# The daemons have loaded the name n8 for n2, and Pacemaker still has the old one.
+disturb_renamed()
+{
+	disturb_managed && files_edit all 's/name: n2/name: n8/' &&
+		in_machine 1 corosync-cfgtool -R > /dev/null
+}
+
+mirror_runs() { [ "$(sort "$work/mirror"/*.role 2> /dev/null | xargs)" = "Primary Secondary" ]; }
+has_promoted_incomplete() { [ -e "$work/mirror/harm" ]; }
+is_resyncing() { in_machine 1 drbdsetup events2 | grep -q Inconsistent; }
+
+# n1 and n2 have a resource of the mock matrix_drbd.
+disturb_mirrored()
+{
+	disturb_managed &&
+		on_nodes sh -c 'mount -t tmpfs none /sys/module && mkdir /sys/module/drbd' &&
+		in_machine 1 cibadmin --modify --scope configuration --xml-text "
+		    <configuration><resources><clone id='mirrors'><meta_attributes id='m'>
+		    <nvpair id='m1' name='promotable' value='true'/>
+		    <nvpair id='m2' name='clone-max' value='2'/></meta_attributes>
+		    <primitive id='mirror' class='ocf' provider='test' type='mirror'>
+		    <instance_attributes id='m3'><nvpair id='m4' name='drbd_resource' value='r0'/>
+		    </instance_attributes><operations><op id='m5' name='monitor' interval='5s'/>
+		    </operations></primitive></clone></resources><constraints>
+		    <rsc_location id='m6' rsc='mirrors' node='n3' score='-INFINITY'/>
+		    </constraints></configuration>" &&
+		until_true 60 slowly mirror_runs
+}
+
+# The disk of n2 makes no progress until its resource starts again.
+disturb_resyncing()
+{
+	echo $((EPOCHSECONDS + 86400)) > "$work/mirror/n2.due"
+	disturb_mirrored
 }
 
 group_runs() { status_has 1 resource id=second role=Started; }

@@ -5,7 +5,8 @@
 usage: matrix_cells.py PERCENT SEED [PATTERN...]
 
 A line has these fields, separated by semicolons: the name, the command's arguments, the verdict,
-its reasons, a pattern for a refusal, the nodes that stay members, and the members at the end.
+its reasons, a pattern for a refusal, the nodes that stay members, the members at the end, and the
+number of instances of Pacemaker's clone, if that is known.  An advice cell has only its name.
 """
 from __future__ import annotations
 
@@ -22,7 +23,7 @@ Effect = Callable[[Cluster], None]
 
 DISTURBANCES = ["none", "votes@1", "votes@2", "votes@3", "votes@all", "address@1", "address@2",
                 "address@3", "address@all", "port@all", "closed", "stopped", "absent", "outside",
-                "revoted", "names", "older", "failing"]
+                "revoted", "names", "older", "failing", "reverted"]
 # Two disturbances at once, and those of Pacemaker, meet only the commands that they endanger.
 COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["start", "key"],
             "stopped+blocked": ["start"], "stopped+port@all": ["start"],
@@ -31,15 +32,22 @@ COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["star
             "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key"],
             "cornered": ["restart-one", "key"], "chained": ["restart-one", "restart", "upgrade"],
             "unmanaged": ["restart-one", "remove", "key"],
-            "unmanaged+stopped": ["start", "remove"], "unmanaged+absent": ["remove"]}
+            "unmanaged+stopped": ["start", "remove"], "unmanaged+absent": ["remove"],
+            "managed": ["add"], "mirrored": ["stop", "restart"], "renamed+stopped": ["start"],
+            "preferred+standby": ["stop"]}
+# These disturbances of Pacemaker meet all commands that stop or start a node, and one reload.
+MANAGED = dict.fromkeys(["maintenance", "standby", "renamed", "resyncing"],
+                        ["stop", "start", "restart-one", "restart", "upgrade", "remove", "key"])
 # Neither init nor dissolve loads a file, and upgrade has the steps of restart.  So these commands
 # meet only the edits on all nodes.
 COARSE = ("init", "dissolve", "upgrade")
+VERDICTS = ["accept", "either", "refuse"]
 STEPS = {"leave": ["stop"], "join": ["start", "restart-one"],
          "load": ["key", "set-token", "sync-from", "link-add", "add", "remove", "set-votes"]}
 # These are executed in addition: known ways to lose quorum or all instances of a resource.
 REGRESSIONS = ["three/stopped+votes@1/sync-from", "three/revoted/stop",
-               "pair/stopped+blocked/start", "three/failing/restart"]
+               "pair/stopped+blocked/start", "three/failing/restart",
+               "pair/maintenance/restart", "pair/mirrored/restart", "pair/managed/add"]
 
 
 def loads(change: Change) -> Effect:
@@ -66,8 +74,8 @@ def commands(shape: str) -> dict[str, tuple[str, Effect]]:
         "link-add": ("link add 10.79.0.0/24 n2=10.79.0.2",
                      loads(lambda file: replace(file, links=(*file.links, Link(79, 5407))))),
         "link-remove": ("link remove 1", loads(lambda file: replace(file, links=file.links[:1]))),
-        "sync": ("sync", lambda cluster: cluster.sync(has_source=False)),
-        "sync-from": ("sync --from n1", lambda cluster: cluster.sync(has_source=True)),
+        "sync": ("sync", Cluster.sync),
+        "sync-from": ("sync --from n1", lambda cluster: cluster.sync(1)),
         "device": ("device add n5" if device_votes else "device remove",
                    loads(lambda file: file.with_voters(file.nodes, device_votes))),
         "init": ("init --name other n1", lambda cluster: cluster.harms.add(TAKEN)),
@@ -88,39 +96,41 @@ class Cell(NamedTuple):
         commands(self.shape)[self.command][1](cluster)
         return cluster
 
-    def verdict(self) -> str:
-        outcome = self.outcome()
-        if outcome.harms:
-            return "refuse"
-        return "either" if outcome.excuses else "accept"
+    def name(self) -> str:
+        return "/".join(filter(None, self))
 
     def line(self) -> str:
-        outcome = self.outcome()
-        return ";".join([
-            "/".join(self), commands(self.shape)[self.command][0], self.verdict(),
-            ", and ".join(sorted(reason.text for reason in outcome.harms or outcome.excuses)),
-            "|".join(sorted(reason.pattern for reason in outcome.harms | outcome.excuses)),
-            *(" ".join(map(str, sorted(nodes))) for nodes in (outcome.staying, outcome.members))])
+        if self.mode == "advice":
+            return self.name()
+        arguments = commands(self.shape)[self.command][0]
+        if "renamed" in self.disturbance:
+            arguments = arguments.replace("n2", "n8")
+        return ";".join([self.name(), arguments, *self.outcome().expectation()])
+
+    def may_change(self) -> bool:
+        return self.mode == "run" and self.outcome().verdict() != "refuse"
 
 
 def dry_cells() -> Iterator[Cell]:
-    for shape, disturbance in product(SHAPES, [*DISTURBANCES, *COMBINED]):
+    for shape, disturbance in product(SHAPES, [*DISTURBANCES, *COMBINED, *MANAGED]):
         place = disturbance.partition("@")[2]
         if place.isdecimal() and int(place) not in SHAPES[shape].nodes:
             continue
-        for command in COMBINED.get(disturbance, commands(shape)):
+        if "preferred" in disturbance and "witness" not in commands(shape):
+            continue
+        for command in {**COMBINED, **MANAGED}.get(disturbance, commands(shape)):
             if not (place.isdecimal() and command in COARSE):
                 yield Cell("dry", shape, disturbance, command)
 
 
 def executed_cells(dry: list[Cell], draws: random.Random) -> Iterator[Cell]:
     """Draws a cell for each step and disturbance, if possible one in which the step takes place."""
-    for disturbance, names in product(DISTURBANCES, STEPS.values()):
+    for disturbance, names in product([*DISTURBANCES, *MANAGED], STEPS.values()):
         idle = "restart-one" if disturbance in ("stopped", "absent") else "start"
         cells = [cell for cell in dry
                  if cell.disturbance == disturbance and cell.command in set(names) - {idle}]
         draws.shuffle(cells)
-        best = min(cells, key=lambda cell: ["accept", "either", "refuse"].index(cell.verdict()))
+        best = min(cells, key=lambda cell: VERDICTS.index(cell.outcome().verdict()))
         yield best._replace(mode="run")
     for name in REGRESSIONS:
         yield Cell("run", *name.split("/"))
@@ -128,13 +138,15 @@ def executed_cells(dry: list[Cell], draws: random.Random) -> Iterator[Cell]:
 
 def main(percent: int, seed: int, patterns: list[str]) -> None:
     draws, dry = random.Random(seed), list(dry_cells())
-    planned = {*dry, *executed_cells(dry, draws)}
     clusters = list(dict.fromkeys(cell[1:3] for cell in dry))
-    cells = [cell for cell in [*dry, *(cell._replace(mode="run") for cell in dry)]
-             if "/".join(cell) in patterns
-             or (cell in planned and any(fnmatchcase("/".join(cell), each) for each in patterns))]
+    advice = [Cell("advice", *cluster, "") for cluster in clusters]
+    planned = {*dry, *advice, *executed_cells(dry, draws)}
+    cells = [cell for cell in [*dry, *(cell._replace(mode="run") for cell in dry), *advice]
+             if cell.name() in patterns
+             or (cell in planned and any(fnmatchcase(cell.name(), each) for each in patterns))]
     chosen = set(draws.sample(cells, min(len(cells), max(1, len(cells) * percent // 100))))
-    for cell in sorted(cells, key=lambda cell: clusters.index(cell[1:3])):
+    # A cluster serves the next cell unless a command has changed it.
+    for cell in sorted(cells, key=lambda cell: (clusters.index(cell[1:3]), cell.may_change())):
         if cell in chosen:
             print(cell.line())
 

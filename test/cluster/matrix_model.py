@@ -21,13 +21,17 @@ class Reason(NamedTuple):
 NO_QUORUM = Reason("the members lose quorum", "quorum|majority|whole cluster")
 NO_PATH = Reason("a path does not work", "reach|link|port|addr")
 SECOND_QUORUM = Reason("an absent node can get its own quorum", "quorum")
-LEFT_BEHIND = Reason("an absent node keeps the cluster", "would keep")
+LEFT_BEHIND = Reason("a node keeps the cluster", "would keep")
 NO_MEMBER = Reason("a node that it needs is down", "member|cannot run on|not run|Start n2")
 LOST_EDIT = Reason("it cannot know which file is right", "--from")
 TAKEN = Reason("the node is in a cluster", "already")
 SECOND_COPY = Reason("Pacemaker forgets a resource that still runs", "second copy")
-NO_PLACE = Reason("no other node can take a resource", "would stop")
+NO_PLACE = Reason("no other node can take a resource", "would stop|No node is left")
 BLOCKED_STOP = Reason("Pacemaker cannot stop a resource", "could not stop")
+DELETED_MEMBER = Reason("a reload ends the daemon of a member", "lacks n")
+OLD_FILE = Reason("a node cannot join with an older file", "could not join")
+TWO_NAMES = Reason("Pacemaker gets two names for one node", "n2.*n8|n8.*n2")
+INCOMPLETE_COPY = Reason("only an incomplete copy of the data is left", "UpToDate")
 
 # A command may refuse for these reasons, although the model sees no harm.
 FILES_DIFFER = Reason("the manual demands equal files", "differ")
@@ -36,6 +40,8 @@ MINORITY = Reason("the manual demands that a majority gets a change", "majority"
 MISSED_LINK = Reason("the manual demands all links for an absent node with a device", "cannot join")
 RETURNS_APART = Reason("at its next boot, the node would compete for the device", "cannot join")
 RUNS_OUTSIDE = Reason("start has no effect on a daemon that runs outside", "runs outside")
+UNLISTED = Reason("the file does not have the node", "has no node")
+SINGLE_NODE = Reason("the file has only one node", "single node|cluster has 1|has no node")
 
 
 class Link(NamedTuple):
@@ -46,6 +52,8 @@ class Link(NamedTuple):
 LINKS = (Link(77, 5405), Link(78, 5406))
 CLOSED_NETWORKS = (81, 82)
 DISTURBED = 2
+# With these disturbances, each member that is not in standby runs an instance of a clone.
+CLONED = {"managed", "maintenance", "standby", "renamed", "mirrored", "resyncing"}
 
 
 @dataclass(frozen=True)
@@ -79,6 +87,7 @@ Change = Callable[[File], File]
 SHAPES = {"pair": File(frozenset({1, 2}), two_node=True),
           "device": File(frozenset({1, 2}), device_votes=1),
           "three": File(frozenset({1, 2, 3}))}
+REVERTED = {"pair": File(frozenset({1})), "device": SHAPES["pair"], "three": SHAPES["pair"]}
 EDITS: dict[str, Change] = {
     "votes": lambda file: replace(file, expected_votes=4),
     "port": lambda file: file.with_ports(5600),
@@ -103,11 +112,50 @@ class Cluster:
             del self.members[DISTURBED]
         if "absent" in self.faults:
             del self.files[DISTURBED]
+        if "reverted" in self.faults:
+            self.files = dict.fromkeys(self.files, REVERTED[shape])
         for kind, _, place in (fault.partition("@") for fault in self.faults):
             for node, file in self.files.items():
                 if place in ("all", str(node)):
                     self.files[node] = EDITS[kind](file)
         self.staying = set(self.members)
+
+    def command_end(self) -> None:
+        """The next command begins with the result of this one."""
+        self.staying = set(self.members)
+        self.harms.clear()
+        self.excuses.clear()
+        if DISTURBED in self.members:
+            self.faults.discard("outside")
+
+    def places(self) -> set[int]:
+        """Returns the members that may run resources."""
+        return self.members.keys() - ({DISTURBED} if "standby" in self.faults else set())
+
+    def instance_count(self) -> int | None:
+        return len(self.places()) if self.faults & CLONED else None
+
+    def verdict(self) -> str:
+        if self.harms:
+            return "refuse"
+        return "either" if self.excuses else "accept"
+
+    def expectation(self) -> list[str]:
+        """Returns the fields that follow the arguments in a line of matrix_cells.py."""
+        count = self.instance_count()
+        return [self.verdict(),
+                ", and ".join(sorted(reason.text for reason in self.harms or self.excuses)),
+                "|".join(sorted(reason.pattern for reason in self.harms | self.excuses)),
+                *(" ".join(map(str, sorted(nodes))) for nodes in (self.staying, self.members)),
+                "" if count is None else str(count)]
+
+    def unlisted(self) -> set[int]:
+        """Returns the members that the file of the command's machine lacks."""
+        return self.members.keys() - self.files[1].nodes
+
+    def name_look_up(self, node: int) -> None:
+        if node in self.unlisted():
+            self.excuses.add(UNLISTED)
 
     def is_open(self, link: Link, *ends: int) -> bool:
         if link.network in CLOSED_NETWORKS:
@@ -170,14 +218,23 @@ class Cluster:
     # The three steps.
 
     def leave(self, node: int) -> None:
+        self.name_look_up(node)
         self.maintenance_check(node)
         self.members.pop(node, None)
         self.staying.discard(node)
         self.quorum_check()
+        if "standby" in self.faults and not self.places():
+            self.harms.add(NO_PLACE)
+        if "resyncing" in self.faults and node == 1:
+            self.harms.add(INCOMPLETE_COPY)
 
     def join(self, node: int) -> None:
         self.files_compare()
         self.names_compare()
+        if "reverted" in self.faults and self.files[node] not in self.members.values():
+            self.harms.add(OLD_FILE)
+        if "renamed" in self.faults:
+            self.harms.add(TWO_NAMES)
         self.members[node] = self.files[node]
         if node == DISTURBED and "names" in self.faults:
             self.members[node] = EDITS["address"](self.files[node])
@@ -185,8 +242,12 @@ class Cluster:
         self.quorum_check()
 
     def load(self, change: Change) -> None:
+        if self.files[1] == REVERTED["pair"] and self.unlisted():
+            self.excuses.add(SINGLE_NODE)
         self.files = {node: change(file) for node, file in self.files.items()}
         self.files_compare()
+        if self.unlisted() & self.first.nodes:
+            self.harms.add(DELETED_MEMBER)
         self.members = {node: self.files[node] for node in self.members}
         if self.files[1].voters() != self.first.voters():
             self.voteless.clear()
@@ -205,9 +266,12 @@ class Cluster:
     def stop(self, node: int) -> None:
         if self.first.device_votes and self.files[node].links != LINKS:
             self.excuses.add(RETURNS_APART)
+        if "maintenance" in self.faults:
+            self.harms.add(SECOND_COPY)
         self.leave(node)
 
     def start(self, node: int) -> None:
+        self.name_look_up(node)
         if node not in self.files:
             self.harms.add(NO_MEMBER)
         elif "outside" in self.faults:
@@ -239,18 +303,19 @@ class Cluster:
         self.load(grown)
 
     def remove(self, node: int) -> None:
+        self.name_look_up(node)
         self.maintenance_check(node)
-        if "unmanaged" in self.faults:
+        if self.faults & {"unmanaged", "maintenance"}:
             self.harms.add(SECOND_COPY)
         self.files.pop(node, None)
         self.members.pop(node, None)
         self.staying.discard(node)
         self.load(lambda file: replace(file.with_voters(file.nodes - {node}, 0), key="new"))
 
-    def sync(self, has_source: bool) -> None:
-        if self.files_differ() and not has_source:
+    def sync(self, node: int | None = None) -> None:
+        if self.files_differ() and not node:
             self.harms.add(LOST_EDIT)
-        source = self.files[1]
+        source = self.files[node or 1]
         self.load(lambda file: source)
         self.excuses.discard(MINORITY)
 
@@ -261,7 +326,7 @@ class Cluster:
         self.load(lambda file: replace(file, two_node=False))
 
     def dissolve(self) -> None:
-        if "absent" in self.faults:
+        if "absent" in self.faults or self.unlisted():
             self.harms.add(LEFT_BEHIND)
         self.members.clear()
         self.staying.clear()
