@@ -3,6 +3,7 @@
 """Pacemaker's configuration (the CIB)."""
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
@@ -19,6 +20,13 @@ def xml_read(text: str) -> ElementTree.Element:
         return ElementTree.fromstring(text)
     except (ElementTree.ParseError, UnicodeError) as error:
         raise Failure(f"Pacemaker's answer cannot be read: {error}.") from None
+
+
+def transient_attributes(cib: ElementTree.Element, node: int) -> dict[str, str]:
+    """Pacemaker forgets these at its end, though they decide where resources run."""
+    pairs = cib.iterfind(f"status/node_state[@id='{node}']/transient_attributes//nvpair")
+    return {name: pair.get("value", "") for pair in pairs if pair.get("value")
+            and not re.fullmatch("#.*|shutdown|terminate", name := pair.get("name", ""))}
 
 
 def forgetting(is_running: bool, number: int, name: str) -> list[str]:

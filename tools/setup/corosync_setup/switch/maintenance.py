@@ -3,12 +3,11 @@
 """Takes Pacemaker through a restart on all nodes, while its resources keep running."""
 from __future__ import annotations
 
-import re
 from typing import Any
 from xml.etree import ElementTree
 
 from .. import Failure
-from ..common.cib import MAINTENANCE
+from ..common.cib import MAINTENANCE, transient_attributes
 from ..common.waiting import until
 from ..host import Host, call_all
 from ..run import Run
@@ -20,13 +19,6 @@ END = "crm_attribute --name maintenance-mode --delete"
 
 def setting(cib: ElementTree.Element) -> str | None:
     return next((pair.get("value") for pair in cib.iterfind(MAINTENANCE)), None)
-
-
-def attributes(cib: ElementTree.Element, node: int) -> dict[str, str]:
-    """Pacemaker forgets these at its end, though they decide where resources run."""
-    pairs = cib.iterfind(f"status/node_state[@id='{node}']/transient_attributes//nvpair")
-    return {name: pair.get("value", "") for pair in pairs if pair.get("value")
-            and not re.fullmatch("#.*|shutdown|terminate", name := pair.get("name", ""))}
 
 
 def begin(run: Run, hosts: list[Host]) -> None:
@@ -51,7 +43,8 @@ def restore(run: Run, hosts: dict[int, Host], saved: dict[int, Any]) -> None:
     def missing() -> list[str]:
         faults = []
         for node, values in saved.items():
-            for name in values.keys() - attributes(pacemaker.cib(hosts[node]), node).keys():
+            present = transient_attributes(pacemaker.cib(hosts[node]), node)
+            for name in values.keys() - present.keys():
                 # A new value would begin the delay of a dampened attribute again.
                 if (node, name) not in sent:
                     sent.add((node, name))

@@ -14,6 +14,7 @@ from typing import Any
 from .. import Failure
 from ..cluster import dangers_check, keys_read, survey
 from ..common.checks import Check, Refusal, offer
+from ..common.cib import transient_attributes
 from ..common.fencing import Fencing
 from ..common.sides import HOME, OTHER, OURS, THEIRS, TITLES, side_of
 from ..findings import best, library_problems
@@ -246,7 +247,7 @@ class Survey:
                 cib = pacemaker.cib(host)
                 reasons += of_pacemaker(cib, set().union(*journal.units.values()))
                 journal.maintenance = maintenance.setting(cib)
-                journal.attributes[str(node)] = maintenance.attributes(cib, node)
+                journal.attributes[str(node)] = transient_attributes(cib, node)
         _refuse(list(dict.fromkeys(reasons)))
         return journal
 
