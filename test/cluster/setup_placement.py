@@ -6,6 +6,7 @@
 The resources start on n1.  The constraints allow some of n2 and n3, and an obstacle blocks some of
 them.  The expected verdict follows from these two sets alone.  This needs Pacemaker's tools.
 """
+import functools
 import itertools
 import os
 import subprocess
@@ -17,9 +18,11 @@ from xml.etree import ElementTree
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup.agent import pacemaker as agent_pacemaker, scheduler  # noqa: E402
+from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.services import pacemaker  # noqa: E402
 
 KINDS = "ban", "opt-in", "rule", "colocation", "group", "promotion"
+SPECIAL = "single", "single with peer fence", "peer fence", "bundle", "promoted bundle"
 OBSTACLES = {"standby": "on", "maintenance": "true", "#health-disk": "red", "cpu": "0",
              "fail-count-a#start_0": "INFINITY", "master-a": "-INFINITY", "pingd": "0",
              "offline": None}
@@ -36,21 +39,26 @@ def pairs(tag, values):
 def resources(kind):
     a, b = (f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Stateful">'
             f'{pairs("utilization", {"cpu": 1})}</primitive>' for name in "ab")
-    if kind in ("promotion", "single"):
-        meta = {"promotable": "true", "clone-max": 1 if kind == "single" else 3}
+    if kind.endswith("bundle"):
+        promoted = int(kind == "promoted bundle")
+        meta = pairs("meta_attributes", {"container-attribute-target": "host"})
+        return (f'<bundle id="top"><podman image="i" replicas="3" promoted-max="{promoted}"/>'
+                f'<network ip-range-start="192.0.2.1"/>{meta}{a}</bundle>')
+    if kind in ("promotion", "peer fence") or kind.startswith("single"):
+        meta = {"promotable": "true", "clone-max": 1 if kind.startswith("single") else 3}
         return f'<clone id="top">{pairs("meta_attributes", meta)}{a}</clone>'
     return {"group": f'<group id="top">{a}{b}</group>', "colocation": a + b}.get(kind, a)
 
 
-def rule(target, attribute, value):
+def rule(target, attribute, value, operation="eq"):
     return (f'<rsc_location {next(ids)} {target}><rule {next(ids)} score="-INFINITY">'
-            f'<expression {next(ids)} attribute="{attribute}" operation="eq" value="{value}"/>'
-            '</rule></rsc_location>')
+            f'<expression {next(ids)} attribute="{attribute}" operation="{operation}" '
+            f'value="{value}"/></rule></rsc_location>')
 
 
 def constraints(kind, allowed):
     target = {"group": 'rsc="top"', "promotion": 'rsc="top" role="Promoted"',
-              "single": 'rsc="top"', "colocation": 'rsc="b"'}.get(kind, 'rsc="a"')
+              "colocation": 'rsc="b"'}.get(kind, 'rsc="top"' if kind in SPECIAL else 'rsc="a"')
     scores = {1: 1000}
     text = rule(target.split()[0], "pingd", 0)
     if kind == "opt-in":
@@ -59,6 +67,10 @@ def constraints(kind, allowed):
         text += rule(target, "fits", False)
     else:
         scores.update(dict.fromkeys(OTHERS - allowed, "-INFINITY"))
+    if kind.endswith("peer fence"):     # This is the constraint of DRBD's crm-fence-peer.9.sh.
+        text += rule(target, "#uname", "n1", "ne").replace("<rule ", '<rule role="Promoted" ')
+    if kind == "attribute":
+        text += rule(target, "holder", "true", "ne")
     if kind == "colocation":
         text += f'<rsc_colocation {next(ids)} rsc="b" with-rsc="a" score="INFINITY"/>'
     return text + "".join(f'<rsc_location {next(ids)} {target} node="n{node}" score="{score}"/>'
@@ -68,13 +80,15 @@ def constraints(kind, allowed):
 def cib_start(path, kind, allowed):
     """Returns the CIB of a cluster that has started its resources."""
     options = {"stonith-enabled": "false", "symmetric-cluster": str(kind != "opt-in").lower(),
-               "node-health-strategy": "migrate-on-red", "placement-strategy": "utilization"}
+               "node-health-strategy": "migrate-on-red", "placement-strategy": "utilization",
+               "shutdown-lock": str(kind == "lock").lower()}
     nodes = states = ""
     for node in 1, 2, 3:
         lasting = {"fits": node in allowed | {1}, "standby": "off", "maintenance": "false"}
-        transient = {"#health-disk": "green", "fail-count-a#start_0": 0, "pingd": 1}
-        if kind != "single" or node == 1:
-            transient["master-a"] = 5
+        transient = {"#health-disk": "green", "fail-count-a#start_0": 0, "pingd": 1,
+                     "holder": str(node == 1).lower()}
+        if not kind.startswith("single") or node == 1:
+            transient["master-a"] = 9 if node == 1 else 5
         nodes += (f'<node id="{node}" uname="n{node}">{pairs("instance_attributes", lasting)}'
                   f'{pairs("utilization", {"cpu": 2})}</node>')
         states += (f'<node_state id="{node}" uname="n{node}" in_ccm="true" crmd="online" '
@@ -86,13 +100,14 @@ def cib_start(path, kind, allowed):
         f'{pairs("cluster_property_set", options)}</crm_config><nodes>{nodes}</nodes>'
         f'<resources>{resources(kind)}</resources><constraints>{constraints(kind, allowed)}'
         f'</constraints></configuration><status>{states}</status></cib>')
-    subprocess.run(["crm_simulate", "--quiet", "--simulate", f"--xml-file={path}",
-                    f"--save-output={path}"], check=True, stdout=subprocess.DEVNULL)
+    for _ in range(2 if kind.endswith("bundle") else 1):
+        subprocess.run(["crm_simulate", "--quiet", "--simulate", f"--xml-file={path}",
+                        f"--save-output={path}"], check=True, stdout=subprocess.DEVNULL)
     return path.read_text()
 
 
-def forecast(is_ideal):
-    answer = scheduler.forecast(["n1"], is_ideal)
+def forecast(node, premise):
+    answer = scheduler.forecast([node], premise)
     assert "status" in answer, answer
     return pacemaker.status_parse(answer["status"])
 
@@ -107,17 +122,22 @@ def block(cib, node, obstacle):
         pair.set("value", OBSTACLES[obstacle])
 
 
-def verdict(path, started, obstacle, blocked):
+def verdict(path, started, obstacle="", blocked=(), leaver="n1"):
     cib = ElementTree.fromstring(started)
     for node in blocked:
         block(cib, node, obstacle)
     path.write_bytes(ElementTree.tostring(cib))
     now = pacemaker.status_parse(agent_pacemaker.status_xml())
     assert all("n1" in (each.promoted or each.running) for each in now.all.values()), now.all
-    dangers = list(now.forecast_dangers(forecast(False), lambda: forecast(True), {"n1"}))
+    dangers = list(now.forecast_dangers(functools.cache(functools.partial(forecast, leaver)),
+                                        {leaver}))
     if not dangers:
         return "accept"
-    return "warn" if all(each.is_mild for each in dangers) else "refuse"
+    refusals = [each for each in dangers if not each.is_mild]
+    assert all(each.check is Check.LAST_INSTANCE for each in refusals), refusals
+    # These obstacles are on only one of two nodes, so no cause is certain.
+    assert not any("because" in each.text for each in refusals), refusals
+    return "refuse" if refusals else "warn"
 
 
 def cases(path):
@@ -127,11 +147,20 @@ def cases(path):
         for obstacle, blocked in itertools.product(OBSTACLES, ({2}, {3})):
             is_harmless = obstacle == "master-a" and kind != "promotion"
             has_place = allowed if is_harmless else allowed - blocked
-            expected = "accept" if has_place else "refuse" if allowed else "warn"
+            is_tied = not allowed and kind != "promotion"
+            expected = "accept" if has_place else "warn" if is_tied else "refuse"
             yield (f"{kind} allows {sorted(allowed)}, {obstacle} on {blocked}",
                    verdict(path, started, obstacle, blocked), expected)
-    started = cib_start(path, "single", OTHERS)
-    yield "one promotable instance", verdict(path, started, "", ()), "warn"
+    for kind, expected in (("single", "warn"), ("single with peer fence", "refuse"),
+                           ("peer fence", "refuse"), ("lock", "refuse"), ("attribute", "refuse")):
+        yield kind, verdict(path, cib_start(path, kind, OTHERS)), expected
+    for kind, alone in ("bundle", "warn"), ("promoted bundle", "refuse"):
+        started = cib_start(path, kind, OTHERS)
+        for leaver in "n1", "n2", "n3":
+            yield f"{kind} without {leaver}", verdict(path, started, leaver=leaver), "accept"
+        yield f"{kind} on one node", verdict(path, cib_start(path, kind, set())), alone
+        yield (f"{kind} on two nodes, one of them offline",
+               verdict(path, cib_start(path, kind, {2}), "offline", {2}), "refuse")
 
 
 def main():

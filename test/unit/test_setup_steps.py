@@ -18,7 +18,7 @@ from corosync_setup import Failure, main  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.common.fencing import Fencing  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
-from corosync_setup.judge import Machine, Picture  # noqa: E402
+from corosync_setup.judge import Danger, Machine, Picture  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.picture import renamings  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
@@ -160,6 +160,32 @@ class Plans(unittest.TestCase):
                 plan.confirm(step)
             plan.options.accepted = [Check.QUORUM]
             plan.confirm(step)
+
+    def test_a_refusal_says_what_would_happen(self):
+        with self.assertRaisesRegex(Failure, "nodes would have no quorum, so programs would have"):
+            self.plan(picture(1, 2)).check(Leave({2: self.hosts[2]}))
+
+    def warned(self, dangers, terminals=(0, 1), dry=False, pause=None):
+        """Returns the pauses of a check.  Each look at the workload finds the next danger."""
+        plan = self.plan(picture(1, 2, 3))
+        plan.run.dry, plan.cluster.picture_again.return_value = dry, picture(1, 2, 3)
+        plan.workload.leave_dangers.side_effect = [[each] for each in dangers]
+        with patch("os.isatty", terminals.__contains__), \
+                patch("time.sleep", side_effect=pause) as sleep:
+            plan.check(Leave({2: self.hosts[2]}))
+        return [call.args[0] for call in sleep.mock_calls]
+
+    def test_only_a_terminal_gets_time_to_cancel_the_stop_of_a_resource(self):
+        stop = Danger("stop", "It would stop.", None, stops_resources=True)
+        self.assertEqual(self.warned([stop, stop]), [10])
+        self.assertEqual(self.warned([stop._replace(stops_resources=False)]), [])
+        self.assertEqual(self.warned([stop], dry=True), [])
+        for terminals in (), (0,), (1,):
+            self.assertEqual(self.warned([stop], terminals), [])
+        with self.assertRaisesRegex(Failure, "interrupted. Nothing was changed"):
+            self.warned([stop], pause=KeyboardInterrupt)
+        with self.assertRaisesRegex(Failure, "It arose meanwhile"):
+            self.warned([stop, Danger("new", "It arose meanwhile.", Check.LAST_INSTANCE)])
 
     def test_a_name_is_compared_with_that_of_pacemaker(self):
         def file(name):

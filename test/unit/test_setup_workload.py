@@ -22,6 +22,7 @@ HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / "tools/setup"))
 from corosync_setup import Failure, judge  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
+from corosync_setup.common.cib import Premise  # noqa: E402
 from corosync_setup.common.waiting import Overdue  # noqa: E402
 from corosync_setup.judge import Picture  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
@@ -69,7 +70,7 @@ class Machine:
             raise Failure(state["error"])
         return {"pacemaker_state": state.get("units", {}).get(self.name, usual),
                 "pacemaker_known": None, "pacemaker_unmanaged": ["db"], "pacemaker_blocked": None,
-                "pacemaker_sbd_failure": None,
+                "pacemaker_sbd_failure": None, "pacemaker_cib": state.get("cib", "<cib/>"),
                 "workload": state, "pacemaker_status": state.get("resources"),
                 "workload_ends_with_daemon": state.get("is_bound"),
                 "pacemaker_controller": state.get("dc", "S_IDLE") if self.name == "n2"
@@ -132,9 +133,9 @@ class Pacemaker21(Case):
     moves = True
     is_constrained = False
 
-    def forecast(self, names: list[str], is_ideal: bool) -> dict[str, str]:
+    def forecast(self, names: list[str], premise: Premise) -> dict[str, str]:
         """Everything moves to a third node, except for the resource that stops."""
-        stopping = "" if is_ideal and not self.is_constrained else self.stopping
+        stopping = "" if premise is Premise.IDEAL and not self.is_constrained else self.stopping
         text = re.sub(rf'(<resource id="{stopping}"[^>]* role=)"\w+"', r'\1"Stopped"',
                       self.script[0]["resources"])
         return {"status": text.replace(f'"{names[0]}"', '"n3"') if self.moves else text}
@@ -196,10 +197,14 @@ class Pacemaker21(Case):
         banned = BANNED.replace('"db" orphan="false"', '"place" fail-count="INFINITY"')
         maintained = re.sub('(name="n2"[^>]* maintenance=)"false"', r'\1"true"', HEALTHY)
         self.assertRegex(self.verdict(maintained, [1]), "^refuse: .*place .*standby of n2")
-        self.assertRegex(self.verdict(HEALTHY, [1]), "^refuse: .*place .* health and capacity")
+        self.assertRegex(self.verdict(HEALTHY, [1]), "^refuse: .*place .* would stop. To see .*=n1")
         newcomer = HEALTHY.replace("<nodes>", '<nodes><node name="n4" id="4" type="member" '
                                               'online="true" pending="true"/>')
-        self.assertRegex(self.verdict(newcomer, [1]), "^refuse: .*place .*Pacemaker on n4")
+        self.assertRegex(self.verdict(newcomer, [1]), "\nrefuse: .*place .*Pacemaker on n4")
+        for kind in "member", "remote":
+            third = place.replace("<nodes>", f'<nodes><node name="n4" id="4" type="{kind}" '
+                                             'online="true"/>')
+            self.assertRegex(self.verdict(third, [1]), "^refuse: .*place .* would stop. To see")
         self.is_constrained = True
         for state in BANNED, banned:
             self.assertRegex(self.verdict(state, [1]), "^warn: .*place .* banned from n2")
@@ -251,16 +256,49 @@ class Pacemaker21(Case):
         failed = re.sub('(?s)(.*"db" orphan="false")', r'\1 fail-count="INFINITY"', HEALTHY)
         maintained = re.sub('(name="n2"[^>]* maintenance=)"false"', r'\1"true"', HEALTHY)
         after = {"status": self.shaped(NOT_PROMOTED.replace('"n1"', '"n3"'))}
+        unexplained = "^refuse: .*db is promoted only on n1, and would lose that role. To see"
         for state, expected in (
-                (unscored, "^refuse: .*db is promoted only on n1.*no promotion score on n2"),
                 (failed, "\nrefuse: .*failed on n2"), (maintained, "^refuse: .*standby of n2"),
-                (unscored.replace("<status ", f"{ban}</bans><status "), "^warn: .*banned from n2"),
-                (HEALTHY, "^refuse: .*on no other node"),
-                (HEALTHY.replace("master-db", "other"), "^warn: .*its constraints")):
-            ideal = after if "warn" in expected else {"status": self.shaped(HEALTHY)}
-            answers = patch.object(self, "forecast", side_effect=[after, ideal])
-            with self.subTest(expected), answers:
+                (unscored, unexplained), (HEALTHY, unexplained),
+                (HEALTHY.replace("<status ", f"{ban}</bans><status "), unexplained),
+                (HEALTHY.replace("<clone ", '<clone target_role="Unpromoted" '), "^$")):
+            with self.subTest(expected), patch.object(self, "forecast", return_value=after):
                 self.assertRegex(self.verdict(state, [1]), expected)
+
+    def test_no_wait_for_a_start_in_maintenance(self) -> None:
+        def maintained(text: str) -> str:
+            return text.replace('managed="true"', 'managed="false"').replace(
+                'maintenance-mode="false"', 'maintenance-mode="true"')
+
+        def on_n1(text: str) -> str:
+            return text.replace('maintenance="false"', 'maintenance="true"', 1)
+
+        device = HEALTHY.replace("ocf:test:place", "stonith:fence_switch")
+        stopped = device.replace('"Started"', '"Stopped"')
+        self.waits(300, device, {0: stopped}, "place ran on n1")
+        for paused in maintained, on_n1:
+            self.waits(0, paused(device), {0: paused(stopped)})
+        self.waits(2, maintained(HEALTHY), {0: maintained(NOT_STARTED)}, "does not manage it now")
+
+    def test_no_wait_for_an_instance_on_a_node_in_standby(self) -> None:
+        standby = NOT_STARTED.replace('standby="false"', 'standby="true"', 1)
+        self.waits(2, HEALTHY, {0: standby}, "db ran on n1, n2, and runs on n2")
+
+    def test_a_restart_in_maintenance_loses_connections_and_attributes(self) -> None:
+        def verdict(text: str, node: int) -> list[tuple[Any, str]]:
+            workload = self.begin({"resources": self.shaped(text), "cib": cib}, 2)
+            return [(each.check, each.text) for each in workload.restart_dangers(node)]
+
+        cib = ("<cib><status><node_state id='1'><transient_attributes><nvpair name='pingd' "
+               "value='1'/><nvpair name='#feature-set' value='3'/><nvpair name='fail-count-db' "
+               "value='1'/></transient_attributes></node_state></status></cib>")
+        remote = HEALTHY.replace("ocf:test:place", "ocf:pacemaker:remote")
+        unmanaged = remote.replace('managed="true"', 'managed="false"')
+        self.assertEqual(verdict(remote, 1) + verdict(unmanaged, 2), [])
+        refusal, warning = verdict(unmanaged, 1)
+        self.assertEqual((refusal[0], warning[0]), (Check.REMOTE_CONNECTION, None))
+        self.assertIn("remote nodes place,", refusal[1])
+        self.assertIn("attributes pingd of n1", warning[1])
 
     def test_a_clone_that_has_failed_elsewhere(self) -> None:
         state = pacemaker.status_parse.__wrapped__(self.shaped(HEALTHY))

@@ -256,18 +256,25 @@ def unaccepted(dangers: Iterable[Danger], options: Options) -> dict[Danger, Chec
     return {each: each.check for each in dangers if each.check and not options.accepts(each.check)}
 
 
-def dangers_check(present: Picture, steps: list[Picture], options: Options,
-                  more: Collection[Danger] = ()) -> None:
-    new, left = weigh(present, steps)
-    new[:0] = dict.fromkeys(each for each in more if not each.is_mild)
-    left += dict.fromkeys(each for each in more if each.is_mild)
-    if refused := unaccepted(new, options):
+def dangers_refuse(present: Picture, steps: list[Picture], options: Options,
+                   more: Collection[Danger]) -> None:
+    if refused := unaccepted([*more, *weigh(present, steps)[0]], options):
         raise Failure("\n".join([
             "The command would lead to this:", *(f"  {danger.text}" for danger in refused),
             f"Nothing was changed. {offer(*refused.values())} accepts that."]))
-    for danger in new + left:
-        if danger in new or steps[-1].members:
-            say(f"Warning: {danger.text}")
+
+
+def dangers_check(present: Picture, steps: list[Picture], options: Options,
+                  more: Collection[Danger] = ()) -> bool:
+    """Refuses or warns.  Returns whether it has warned that the command stops a resource."""
+    dangers_refuse(present, steps, options, more)
+    new, left = weigh(present, steps)
+    new[:0] = dict.fromkeys(each for each in more if not each.is_mild)
+    left += dict.fromkeys(each for each in more if each.is_mild)
+    warned = [danger for danger in new + left if danger in new or steps[-1].members]
+    for danger in warned:
+        say(f"Warning: {danger.text}")
+    return any(each.stops_resources for each in warned if each in new or each in more)
 
 
 def node_names(nodes: list[Node]) -> str:

@@ -143,6 +143,7 @@ class Danger(NamedTuple):
     kind: str
     text: str
     check: Check | None
+    stops_resources: bool = False
 
     @property
     def is_mild(self) -> bool:
@@ -155,14 +156,19 @@ def device_times_ms(watchdog_s: int) -> tuple[int, int] | None:
     return (sync_ms // 3, sync_ms) if sync_ms // 3 >= DEVICE_TIMEOUT_MIN_MS else None
 
 
-def _of_quorum(picture: Picture) -> Iterator[Danger]:
+def _of_quorum(picture: Picture, is_future: bool) -> Iterator[Danger]:
     rules = picture.rules
     if not picture.has_quorum:
-        harm = ("sbd resets the nodes" if picture.watchdogs_s else
-                "Pacemaker stops its resources" if picture.has_resources else "programs must wait")
-        yield Danger("no quorum", f"The running nodes have no quorum, so {harm}. Start the missing "
+        present, future = (
+            ("sbd resets the nodes", "sbd would reset the nodes") if picture.watchdogs_s else
+            ("Pacemaker stops its resources", "Pacemaker would stop its resources")
+            if picture.has_resources else ("programs must wait", "programs would have to wait"))
+        state = f"would have no quorum, so {future}" if is_future else (
+            f"have no quorum, so {present}")
+        yield Danger("no quorum", f"The running nodes {state}. Start the missing "
                      "nodes" + ", and repair the quorum device" * bool(rules.device)
-                     + ", and check the witness" * rules.has_witness + ".", Check.QUORUM)
+                     + ", and check the witness" * rules.has_witness + ".", Check.QUORUM,
+                     stops_resources=picture.has_resources)
     told = rules.allows_two_sides
     if fallback.allows_two_sides(rules) if told is None else told:
         yield Danger("expected votes", f"With {rules.expected} expected votes of {rules.total}, "
@@ -399,29 +405,31 @@ def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Da
                     for each in of_times if not each.is_mild and each.kind != "sbd and two_node")
 
 
-def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
+def _of_pacemaker(picture: Picture, is_future: bool) -> Iterator[Danger]:
     managers = [m for m in picture.machines.values() if m.is_member and m.manages]
     if picture.has_resources and all(machine.is_standby for machine in managers):
         yield Danger("no place", "No node is left that may run Pacemaker's resources. Start "
                      "Pacemaker on another node with 'corosync-setup start', or end its standby.",
-                     Check.NO_PLACE)
+                     Check.NO_PLACE, stops_resources=True)
     fences = managers and picture.fences and picture.has_quorum
     for machine in picture.machines.values() if fences else ():
         if machine.is_reached and machine.is_unclean and not machine.is_member:
-            yield Danger(f"fence of {machine.name}", f"Pacemaker fences {machine.name}, which it "
+            verb = "would fence" if is_future else "fences"
+            yield Danger(f"fence of {machine.name}", f"Pacemaker {verb} {machine.name}, which it "
                          "has lost, or has not seen since its start. Start that node together with "
                          "the others.", Check.STARTUP_FENCING)
 
 
-def dangers(picture: Picture) -> list[Danger]:
-    return [*_of_quorum(picture), *_of_paths(picture), *_of_witness(picture), *_of_absent(picture),
-            *(_of_sbd(picture) if picture.watchdogs_s else ()), *_of_sbd_disk(picture),
-            *_of_sbd_state(picture), *_of_pacemaker(picture)]
+def dangers(picture: Picture, is_future: bool = False) -> list[Danger]:
+    """With `is_future`, the texts say what would happen."""
+    return [*_of_quorum(picture, is_future), *_of_paths(picture), *_of_witness(picture),
+            *_of_absent(picture), *(_of_sbd(picture) if picture.watchdogs_s else ()),
+            *_of_sbd_disk(picture), *_of_sbd_state(picture), *_of_pacemaker(picture, is_future)]
 
 
 def weigh(present: Picture, steps: list[Picture]) -> tuple[list[Danger], list[Danger]]:
     """Returns the dangers to refuse, and those that are only left at the end."""
     known = {danger.kind for danger in dangers(present) if not danger.is_mild}
-    new = {danger.kind: danger for picture in steps for danger in dangers(picture)
+    new = {danger.kind: danger for picture in steps for danger in dangers(picture, is_future=True)
            if danger.kind not in known and not danger.is_mild}
     return [*new.values()], [each for each in dangers(steps[-1]) if each.kind not in new]

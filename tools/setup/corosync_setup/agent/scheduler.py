@@ -3,6 +3,7 @@
 """Asks Pacemaker's scheduler where the resources would run after nodes have shut down."""
 from __future__ import annotations
 
+import itertools
 import re
 import subprocess
 import tempfile
@@ -11,12 +12,14 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from .. import Failure
+from ..common.cib import Premise
 from ..common.programs import must
 from . import pacemaker
 
 # These attributes of nodes and resources describe a fault or a maintenance.
 OBSTACLE = re.compile(r"standby|maintenance|is-managed|shutdown|terminate"
                       r"|(#health|fail-count-|last-failure-).*")
+_serial = itertools.count()     # The ids in a CIB must be unique.
 
 
 def _child(parent: ElementTree.Element, tag: str, name: str) -> ElementTree.Element:
@@ -29,7 +32,7 @@ def _attribute_set(state: ElementTree.Element, name: str, value: str) -> None:
     attributes = _child(_child(state, "transient_attributes", number), "instance_attributes",
                         f"status-{number}")
     attributes[:] = [old for old in attributes if old.get("name") != name]
-    ElementTree.SubElement(attributes, "nvpair", id=f"corosync-setup-{number}-{len(attributes)}",
+    ElementTree.SubElement(attributes, "nvpair", id=f"corosync-setup-{number}-{next(_serial)}",
                            name=name, value=value)
 
 
@@ -42,6 +45,17 @@ def _options_reset(config: ElementTree.Element) -> None:
     for name, value in ("stonith-enabled", "false"), ("no-quorum-policy", "ignore"):
         ElementTree.SubElement(options, "nvpair", id=f"corosync-setup-{name}", name=name,
                                value=value)
+
+
+def _score_names(cib: ElementTree.Element) -> list[str]:
+    return sorted({name for pair in cib.iter("nvpair")
+                   if (name := pair.get("name", "")).startswith("master-")})
+
+
+def _scores_set(cib: ElementTree.Element) -> None:
+    for name in _score_names(cib):
+        for state in cib.iterfind("status/node_state"):
+            _attribute_set(state, name, "1")
 
 
 def _idealise(cib: ElementTree.Element, names: list[str]) -> None:
@@ -58,8 +72,7 @@ def _idealise(cib: ElementTree.Element, names: list[str]) -> None:
     measured = {pair.get("name", ""): pair.get("value", "")
                 for state in sorted(states, key=lambda each: each.get("uname") in names)
                 for pair in state.iter("nvpair")}
-    measured.update({name: "1" for pair in cib.iter("nvpair")
-                     if (name := pair.get("name", "")).startswith("master-")})
+    measured.update(dict.fromkeys(_score_names(cib), "1"))
     for state in states:
         state[:] = []
         state.attrib.update(in_ccm="true", crmd="online", join="member", expected="member")
@@ -67,10 +80,12 @@ def _idealise(cib: ElementTree.Element, names: list[str]) -> None:
             _attribute_set(state, name, value)
 
 
-def _simulate(names: list[str], is_ideal: bool) -> str:
+def _simulate(names: list[str], premise: Premise) -> str:
     cib = ElementTree.fromstring(must("cibadmin", "--query"))
-    if is_ideal:
+    if premise is Premise.IDEAL:
         _idealise(cib, names)
+    elif premise is Premise.SCORED:
+        _scores_set(cib)
     for state in cib.iterfind("status/node_state"):
         if state.get("uname") in names:
             _attribute_set(state, "shutdown", str(int(time.time())))
@@ -78,17 +93,17 @@ def _simulate(names: list[str], is_ideal: bool) -> str:
         before, after = Path(directory, "before.xml"), Path(directory, "after.xml")
         before.write_bytes(ElementTree.tostring(cib))
         # A new cluster needs a second transition for what depends on a promotion.
-        for _ in range(2 if is_ideal else 1):
+        for _ in range(2 if premise is Premise.IDEAL else 1):
             must("env", f"TMPDIR={directory}", "crm_simulate", "--quiet", "--simulate",
                  f"--xml-file={before}", f"--save-output={after}")
             after.replace(before)
         return pacemaker.status_xml(CIB_file=str(before))
 
 
-def forecast(names: list[str], is_ideal: bool) -> dict[str, str]:
+def forecast(names: list[str], premise: str) -> dict[str, str]:
     """Changes only a copy of the CIB.  Returns "status" or "error"."""
     try:
-        return {"status": _simulate(names, is_ideal)}
+        return {"status": _simulate(names, Premise(premise))}
     except (Failure, OSError, ValueError, ElementTree.ParseError,
             subprocess.TimeoutExpired) as error:
         return {"error": str(error)}

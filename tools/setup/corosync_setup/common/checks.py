@@ -68,6 +68,8 @@ class Check(Enum):
         "crm_simulate has failed, and the node runs resources.")
     SECOND_COPY = OVERRIDABLE, {"remove", "restart", "upgrade"}, (
         "Pacemaker would start a second copy of an unmanaged resource.")
+    REMOTE_CONNECTION = OVERRIDABLE, {"restart", "upgrade"}, (
+        "Pacemaker would lose an unmanaged connection to a remote node.")
     UNFENCED = OVERRIDABLE, {"remove"}, "Pacemaker has yet to fence the node."
     FAILED_SERVICE = OVERRIDABLE, {"remove"}, (
         "corosync or Pacemaker has failed on the node, so resources may still run there.")

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+from enum import Enum
 from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
@@ -13,6 +14,14 @@ from .. import Failure
 CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
 MAINTENANCE = "configuration/crm_config//nvpair[@name='maintenance-mode']"
 CIB = Path(CIB_FILE).parent
+
+
+class Premise(str, Enum):
+    """The cluster for which the scheduler makes a forecast."""
+
+    ACTUAL = "actual"
+    SCORED = "scored"       # the agents have set promotion scores on all nodes
+    IDEAL = "ideal"         # only the constraints limit placement
 
 
 def xml_read(text: str) -> ElementTree.Element:

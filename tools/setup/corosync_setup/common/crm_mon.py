@@ -18,7 +18,10 @@ CLEANUP = "Fix the cause, which 'crm_mon -1rf' shows, and run: crm_resource --cl
 
 @dataclass
 class Resource:
-    """All instances of one primitive.  The collections hold node names."""
+    """All instances of one primitive, or all containers of one bundle.
+
+    The collections hold node names.  An instance in a bundle counts for the host of its container.
+    """
 
     configured: int = 0         # the number of instances that are not disabled
     may_promote: bool = True
@@ -30,7 +33,6 @@ class Resource:
     failed: set[str] = field(default_factory=set)       # Pacemaker has given up there
     blocked: set[str] = field(default_factory=set)      # it has failed, and cannot be stopped
     banned: set[str] = field(default_factory=set)
-    promotion_banned: set[str] = field(default_factory=set)     # includes `banned`
 
 
 def _has(element: Element, *flags: str) -> bool:
@@ -61,6 +63,38 @@ def _instances(parent: Element, *ancestors: Element) -> Iterator[tuple[Element, 
             yield (child, *ancestors)
 
 
+class _Bundles:
+    """Each replica has a container, and may have an address and a connection, all with own ids."""
+
+    def __init__(self, tree: Element) -> None:
+        self.owners: dict[str, str] = {}        # the bundle of each of these resources
+        self.containers: set[str] = set()
+        self.hosts: dict[str, str] = {}         # by the name of the replica's guest node
+        for bundle in tree.iterfind("resources/bundle"):
+            for replica in bundle:
+                self._replica_add(bundle.get("id", ""), bundle.get("type", ""), replica)
+
+    def _replica_add(self, bundle: str, runtime: str, replica: Element) -> None:
+        number = replica.get("id")
+        container, guest = f"{bundle}-{runtime}-{number}", f"{bundle}-{number}"
+        self.containers.add(container)
+        for part in replica:
+            name = part.get("id", "")
+            if name in (container, guest) or name.startswith(f"{bundle}-ip-"):
+                self.owners[name] = bundle
+            if name == container:
+                self.hosts.update({guest: node.get("name", "") for node in part.findall("node")})
+
+    def name(self, instance: str) -> str:
+        return self.owners.get(instance) or _primitive(instance)
+
+    def host(self, node: str) -> str:
+        return self.hosts.get(node, node)
+
+    def is_accessory(self, instance: str) -> bool:
+        return instance in self.owners and instance not in self.containers
+
+
 def listed(nodes: Collection[str]) -> str:
     return ", ".join(sorted(set(nodes))) or "no node"
 
@@ -73,6 +107,9 @@ class Status:
         self.names = {node.get("id", ""): node.get("name", "") for node in nodes}
         self.online = {node.get("name", "") for node in nodes if _has(node, "online")
                        and not _has(node, "pending", "unclean", "shutdown")}
+        self._bundles = _Bundles(tree)
+        self.remote = {name for node in tree.iterfind("nodes/node[@type='remote'][@online='true']")
+                       if (name := node.get("name", "")) not in self._bundles.hosts}
         self.pending = {node.get("name", "") for node in nodes if _has(node, "pending")}
         self.unclean = {node.get("name", "") for node in nodes if _has(node, "unclean")}
         self.probed = {node.get("name", "") for node in tree.iterfind("node_history/node")}
@@ -84,6 +121,8 @@ class Status:
         self._unmanaged = [(each.get("id", ""), node.get("name"))
                            for each in tree.iterfind(".//resource[@managed='false']")
                            if not _is_fence_device(each) for node in each]
+        self.connections = {each.get("id", "") for each in tree.iterfind("resources//resource")
+                            if each.get("resource_agent", "").endswith(":pacemaker:remote")}
         self.actions = [f"{action.lower()} {each.get('id')} on {node.get('name')}"
                         for each in tree.iterfind("resources//resource")
                         if (action := each.get("pending", each.get("role", ""))).endswith("ing")
@@ -97,28 +136,30 @@ class Status:
             for attribute in node:
                 prefix, _, name = attribute.get("name", "").partition("-")
                 if prefix == "master" and _score(attribute.get("value", "")) > 0:
-                    self._find(name).promotable.add(node.get("name", ""))
+                    self._find(name).promotable.add(self._host(node))
 
     def _find(self, instance: str) -> Resource:
-        return self.all.get(_primitive(instance), Resource())
+        return self.all.get(self._bundles.name(instance), Resource())
+
+    def _host(self, element: Element, key: str = "name") -> str:
+        return self._bundles.host(element.get(key, ""))
 
     def _instance_add(self, tree: Element, family: tuple[Element, ...]) -> None:
-        instance = family[0]
-        resource = self.all.setdefault(_primitive(instance.get("id", "")), Resource())
-        nodes = [node.get("name", "") for node in instance.iterfind("node")]
+        instance, name = family[0], family[0].get("id", "")
+        resource = self.all.setdefault(self._bundles.name(name), Resource())
+        nodes = [self._host(node) for node in instance.iterfind("node")]
         role = instance.get("role", "").lower()
         targets = {each.get("target_role", "").lower() for each in family}
         ids = {each.get("id") for each in family}
         bans = [ban for ban in tree.iterfind("bans/ban")
                 if ban.get("resource") in ids and _score(ban.get("weight", "")) <= -INFINITY]
-        resource.promotion_banned |= {ban.get("node", "") for ban in bans}
         resource.banned |= {ban.get("node", "") for ban in bans
                             if not _has(ban, "promoted-only", "master_only")}
         if _has(instance, "failed") and _has(instance, "blocked"):
             resource.blocked.update(nodes)
             resource.failed.update(nodes)
         is_disabled = "stopped" in targets or any(_has(each, "disabled") for each in family)
-        if is_disabled:
+        if is_disabled or self._bundles.is_accessory(name):
             return
         resource.configured += 1
         resource.is_fence_device = _is_fence_device(instance)
@@ -133,11 +174,11 @@ class Status:
             for history in node:
                 threshold = _score(history.get("migration-threshold", ""))
                 if 0 < threshold <= _score(history.get("fail-count", "")):
-                    self._find(history.get("id", "")).failed.add(node.get("name", ""))
+                    self._find(history.get("id", "")).failed.add(self._host(node))
         for failure in tree.iterfind("failures/failure"):
             if failure.get("exitcode") in HARD_ERRORS:
                 name = failure.get("op_key", "").rpartition(f"_{failure.get('task')}_")[0]
-                self._find(name).failed.add(failure.get("node", ""))
+                self._find(name).failed.add(self._host(failure, "node"))
 
     def names_of(self, numbers: Collection[int]) -> set[str]:
         return {self.names.get(str(number), "") for number in numbers}

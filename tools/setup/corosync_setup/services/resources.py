@@ -6,12 +6,19 @@ from __future__ import annotations
 from typing import Callable, Collection, Iterator
 
 from ..common.checks import Check, offer
+from ..common.cib import Premise
 from ..common.crm_mon import CLEANUP, Resource, Status, listed
 from ..judge import Danger
 
 
 def _pending_advice(nodes: Collection[str]) -> str:
     return f"Start Pacemaker on {listed(nodes)} first, because a pending node can block starts."
+
+
+def _reasons_advice(leaving: Collection[str]) -> str:
+    return " ".join(["To see the scheduler's reasons, run: crm_simulate --live-check --run",
+                     *(f"--node-down={node}" for node in sorted(leaving)),
+                     "--show-scores --show-utilization"])
 
 
 def second_copy(unmanaged: list[str], node: str) -> str:
@@ -59,27 +66,30 @@ class Resources(Status):
                              f"{listed(failed)}, so its other instances may not start again "
                              f"either. {CLEANUP}{name}", check=None)
 
-    def forecast_dangers(self, after: Resources, ideal: Callable[[], Resources],
-                         leaving: set[str]) -> Iterator[Danger]:
-        """Compares this status with the one that the scheduler predicts without these nodes.
+    def lost_connections(self, numbers: Collection[int]) -> Iterator[Danger]:
+        """A connection to a remote node ends with Pacemaker, unlike other unmanaged resources."""
+        for node in sorted(self.names_of(numbers)):
+            if lost := self.connections.intersection(self.unmanaged(node)):
+                yield Danger(f"connections of {node}", f"Pacemaker on {node} would lose its "
+                             f"connections to the remote nodes {listed(lost)}, and would not "
+                             "restore them while they are unmanaged. End the maintenance first.",
+                             Check.REMOTE_CONNECTION)
 
-        `ideal` returns the prediction for a cluster in which only constraints limit placement.
-        """
+    def forecast_dangers(self, forecast: Callable[[Premise], Resources], leaving: set[str]
+                         ) -> Iterator[Danger]:
+        """Compares this status with the one that the scheduler predicts without these nodes."""
+        after = forecast(Premise.ACTUAL)
         for name, old in self.all.items():
             new = after._find(name)
             if new.is_managed and (stuck := leaving.intersection(new.running)):
-                unmanaged = sorted({each for each, _ in self._unmanaged})
-                yield Danger(f"blocked stop {name}", f"Pacemaker could not stop on "
-                             f"{listed(stuck)}, because {name} has to wait for another resource."
-                             + f" End the maintenance of {', '.join(unmanaged)}." * bool(unmanaged),
-                             Check.BLOCKED_STOP)
+                yield self._stuck_danger(name, stuck)
             # judge.py reports a cluster that has no node for any resource.
             elif old.is_fence_device or self.online - leaving <= self.standby:
                 continue
+            elif old.promoted and old.may_promote and not new.promoted:
+                yield self._demotion_danger(name, forecast, leaving)
             elif old.running and not new.running:
-                yield self._stop_danger(name, new, ideal()._find(name), leaving)
-            elif old.promoted and not new.promoted:
-                yield self._stop_danger(name, new, ideal()._find(name), leaving)
+                yield self._stop_danger(name, forecast, leaving)
 
     def start_dangers(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
         """Pacemaker starts no stopped instance until it has probed a pending node.
@@ -95,55 +105,73 @@ class Resources(Status):
                 yield Danger(f"no start {name}", f"The resource {name} would stop, and might not "
                              f"start again. {_pending_advice(waiting)}", Check.PENDING_NODE)
 
-    def _stop_danger(self, name: str, new: Resource, ideal: Resource, leaving: set[str]) -> Danger:
-        """Constraints are deliberate and lasting, so a stop that they cause is only a warning.
+    def _stuck_danger(self, name: str, nodes: set[str]) -> Danger:
+        unmanaged = sorted({each for each, _ in self._unmanaged})
+        return Danger(f"blocked stop {name}", f"Pacemaker could not stop on {listed(nodes)}, "
+                      f"because {name} would go on running there. "
+                      + f"Pacemaker does not manage {', '.join(unmanaged)} now. " * bool(unmanaged)
+                      + "'crm_mon -1rf' shows the resources that are blocked or unmanaged.",
+                      Check.BLOCKED_STOP)
 
-        Any other cause is refused, also an unknown one.
-        """
-        old = self.all[name]
-        is_demotion = bool(new.running)
-        banned = old.promotion_banned if is_demotion else old.banned
-        others = self.online - leaving - banned
-        text = f"The resource {name} " + (
-            f"is promoted only on {listed(old.promoted)}, and would lose that role"
-            if is_demotion else f"runs only on {listed(old.running)}, and would stop")
-        if not (ideal.promoted if is_demotion else ideal.running):
-            reason = ("its constraints allow no other node" if others
-                      else f"it is banned from {listed(banned)}")
-            return Danger(f"only instance {name}", f"{text}, because {reason}.", check=None)
+    def _demotion_danger(self, name: str, forecast: Callable[[Premise], Resources],
+                         leaving: set[str]) -> Danger:
+        """A constraint is no sign of intent here, because agents add their own, as DRBD's does."""
+        old, new = self.all[name], forecast(Premise.ACTUAL)._find(name)
+        if not new.running:
+            return self._refusal(name, self._stop_text(name), leaving)
+        text = (f"The resource {name} is promoted only on {listed(old.promoted)}, and would lose "
+                "that role")
         # An agent sets the promotion score only once its instance runs.
-        started = set(new.running) - set(old.running) - banned
-        if started and old.configured == 1:
+        started = set(new.running) - set(old.running)
+        if started and old.configured == 1 and forecast(Premise.SCORED)._find(name).promoted:
             return Danger(f"only instance {name}", f"{text}, until its new instance on "
                           f"{listed(started)} has a promotion score.", check=None)
-        return Danger(f"last instance {name}",
-                      text + self._obstacle(name, others, leaving, is_demotion),
-                      Check.LAST_INSTANCE)
+        return self._refusal(name, text, leaving)
 
-    def _obstacle(self, name: str, others: set[str], leaving: set[str], is_demotion: bool) -> str:
-        """Ends the sentence of a refusal with its likely cause.  This decides nothing."""
-        resource = self.all[name]
-        if failed := resource.failed & others:
-            return f", because it has failed on {listed(failed)}. {CLEANUP}{name}"
-        if paused := (self.maintained | self.standby) & others:
-            return f". End the maintenance or standby of {listed(paused)} first."
-        unscored = others.intersection(resource.running) - resource.promotable
-        if is_demotion and resource.promotable and unscored:
-            return (f", because it has no promotion score on {listed(unscored)}. Wait until it "
-                    "has copied its data there.")
-        if waiting := self.pending - leaving:
-            return f". {_pending_advice(waiting)}"
-        if absent := set(self.names.values()) - self.online - leaving:
-            return f". Bring back {listed(absent)} first."
-        verb = "promote" if is_demotion else "start"
-        return (f", because Pacemaker would {verb} it on no other node. Check for failed "
-                "resources and standby, and check the health and capacity of the nodes with: "
-                "crm_simulate --live-check --show-scores --show-utilization")
+    def _stop_text(self, name: str) -> str:
+        return f"The resource {name} runs only on {listed(self.all[name].running)}, and would stop"
+
+    def _stop_danger(self, name: str, forecast: Callable[[Premise], Resources], leaving: set[str]
+                     ) -> Danger:
+        """A node could never leave if a resource that constraints tie to it were refused."""
+        text, banned = self._stop_text(name), self.all[name].banned
+        if forecast(Premise.IDEAL)._find(name).running:
+            return self._refusal(name, text, leaving)
+        reason = ("its constraints allow no other node" if self.online - leaving - banned
+                  else f"it is banned from {listed(banned)}")
+        return Danger(f"only instance {name}", f"{text}, because {reason}.", check=None,
+                      stops_resources=True)
+
+    def _refusal(self, name: str, text: str, leaving: set[str]) -> Danger:
+        return Danger(f"last instance {name}", text + self._explanation(name, leaving),
+                      Check.LAST_INSTANCE, stops_resources=True)
+
+    def _explanation(self, name: str, leaving: set[str]) -> str:
+        """Ends the sentence of a refusal.  A cause is certain if it rules out all other nodes.
+
+        A ban is not certain, because a rule can lift it when a node attribute changes.
+        """
+        others = (self.online | self.remote) - leaving
+        failed = self.all[name].failed & others
+        paused = (self.maintained | self.standby) & others
+        if others - failed - paused:
+            return f". {_reasons_advice(leaving)}"
+        causes = ([f"it has failed on {listed(failed)}"] * bool(failed)
+                  + [f"of the maintenance or standby of {listed(paused)}"] * bool(paused))
+        return (f", because {', and because '.join(causes)}. "
+                + (f"{CLEANUP}{name}" if failed else "End that first."))
+
+    def _is_paused_device(self, name: str, old: Resource) -> bool:
+        """Pacemaker starts no fence device in maintenance, and can use it nevertheless."""
+        is_paused = not self._find(name).is_managed or not self.maintained.isdisjoint(old.running)
+        return old.is_fence_device and is_paused
 
     def unrecovered(self, before: Resources) -> dict[str, str]:
         """Describes each resource that has lost instances or roles.  It is free to move."""
         found = {}
         for name, old in before.all.items():
+            if self._is_paused_device(name, old):
+                continue
             new = self._find(name)
             promotions = min(len(old.promoted), new.configured) if new.may_promote else 0
             # An agent withholds the promotion score while its instance copies the data.
@@ -157,9 +185,17 @@ class Resources(Status):
                 found[name] = "has no other instance that could be promoted."
             if name in found and new.failed:
                 found[name] += f" It has failed on {listed(new.failed)}. {CLEANUP}{name}"
+            elif name in found and not new.is_managed:
+                found[name] += " Pacemaker does not manage it now."
         return {name: f"The resource {name} {text}" for name, text in found.items()}
 
+    def _is_hopeless(self, new: Resource, old: Resource) -> bool:
+        has_failed = new.blocked - old.blocked or new.failed.intersection(old.running)
+        usable = (self.online - self.standby - self.maintained).union(new.running)
+        lacks_nodes = len(usable) < len(set(self.names.values()).intersection(old.running))
+        return bool(has_failed) or lacks_nodes or not new.is_managed
+
     def has_given_up(self, before: Resources) -> bool:
-        return any(self.all[name].blocked - before.all[name].blocked
-                   or self.all[name].failed.intersection(before.all[name].running)
+        """Whether Pacemaker will not recover one of the resources without the administrator."""
+        return any(self._is_hopeless(self.all[name], before.all[name])
                    for name in self.unrecovered(before))

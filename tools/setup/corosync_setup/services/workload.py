@@ -5,10 +5,13 @@ from __future__ import annotations
 
 import functools
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any, Collection, Iterator, Mapping
 
+from .. import Failure
 from ..common.checks import Check, Refusal
+from ..common.cib import Premise, transient_attributes
+from ..common.crm_mon import listed
 from ..common.waiting import NO_DELAY, Delay, Overdue, wait
 from ..host import Host, call_all
 from ..judge import Danger
@@ -80,20 +83,36 @@ class Workload:
         observer = self.observer
 
         @functools.cache
-        def forecast(is_ideal: bool) -> Resources:
-            answer = observer.call("workload_forecast", sorted(names), is_ideal)
+        def forecast(premise: Premise) -> Resources:
+            answer = observer.call("workload_forecast", sorted(names), premise)
             if "error" in answer:
                 raise ForecastError(answer["error"])
             return pacemaker.status_parse(answer["status"])
 
         try:
-            return list(now.forecast_dangers(forecast(False), lambda: forecast(True), names))
+            return list(now.forecast_dangers(forecast, names))
         except ForecastError as error:
             has_services = any(names.intersection(each.running) for each in now.all.values()
                                if not each.is_fence_device)
             return [Danger("unchecked placement", "It was not checked where the resources would "
                            f"run: {error}",
                            Check.UNCHECKED_PLACEMENT if has_services else None)]
+
+    def restart_dangers(self, number: int) -> list[Danger]:
+        """Says what a restart loses while Pacemaker leaves the resources of the node alone."""
+        if not (self.resources and self.observer):
+            return []
+        node = self.resources.names.get(str(number), "")
+        if node not in self.resources.maintained and not self.resources.unmanaged(node):
+            return []
+        found = list(self.resources.lost_connections([number]))
+        with suppress(Failure):     # The forecast has reported a CIB that cannot be read.
+            lost = [name for name in transient_attributes(pacemaker.cib(self.observer), number)
+                    if not name.startswith(("fail-count-", "last-failure-"))]
+            found += [Danger(f"attributes of {node}", "Pacemaker would forget the transient "
+                             f"attributes {listed(lost)} of {node}. A resource that depends on "
+                             "them can stop when the maintenance ends.", check=None)] * bool(lost)
+        return found
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
         """Returns the new dangers if these nodes are away at the same time."""

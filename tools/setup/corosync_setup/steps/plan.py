@@ -8,22 +8,33 @@ acts, and the step then verifies that the members and quorum are as predicted.
 from __future__ import annotations
 
 import functools
+import os
 import time
 from dataclasses import replace
 from typing import Collection, Mapping
 
-from ..cluster import Cluster, dangers_check, unaccepted
+from .. import Failure
+from ..cluster import Cluster, dangers_check, dangers_refuse, unaccepted
 from ..common.checks import Check, Refusal, offer
 from ..common.waiting import Overdue, until
 from ..host import Host
 from ..judge import Danger, Picture, weigh
-from ..run import Run
+from ..run import Run, say
 from ..services import pacemaker
 from ..services.workload import Workload
 from ..settings import Settings
 
 RECOVERY_S = 60     # the device of a node that has just returned does not vote at once
 CURRENT_S = 1       # a survey of this age is not repeated
+GRACE_S = 10        # the time for Ctrl-C after a warning that a resource will stop
+
+
+def _grace_give() -> None:
+    try:
+        say(f"Note: The command goes on in {GRACE_S} s. Press Ctrl-C to cancel it.")
+        time.sleep(GRACE_S)
+    except KeyboardInterrupt:
+        raise Failure("The command was interrupted. Nothing was changed.") from None
 
 
 class Step:
@@ -107,9 +118,18 @@ class Plan:
             step.check(self, state)
             self.checked.append(step)
             state = step.pictures(state)[-1]
-        pictures, dangers = self._walk(self.state, [step for step in steps if step.is_judged])
-        if len(pictures) > 1:
-            dangers_check(self.state, pictures[1:], self.options, dangers)
+        judged = [step for step in steps if step.is_judged]
+        pictures, dangers = self._walk(self.state, judged)
+        if len(pictures) == 1:
+            return
+        stops_resources = dangers_check(self.state, pictures[1:], self.options, dangers)
+        has_terminal = os.isatty(0) and os.isatty(1)
+        if stops_resources and has_terminal and not self.run.dry:
+            _grace_give()
+            # The first step may stop Pacemaker before it is confirmed.
+            self.state = self._observe()
+            pictures, dangers = self._walk(self.state, judged)
+            dangers_refuse(self.state, pictures[1:], self.options, dangers)
 
     def _observe(self) -> Picture:
         """The files and the key are those that the command has left."""

@@ -40,6 +40,8 @@ class Restart(Join):
         missing = ", ".join(each.name for each in after.machines.values() if not each.is_member)
         is_alone = {n for n in plan.members(after) if after.machines[n].manages} == {*self.hosts}
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
+        for number in self.hosts:
+            found += plan.workload.restart_dangers(number)
         if missing and is_alone:
             found.append(Danger("restart that fences", f"Pacemaker runs only on {self.host.name}, "
                                 f"and would fence {missing} at its start.", Check.STARTUP_FENCING))
