@@ -7,6 +7,7 @@
  * and a fourth the fingerprint of the secret key.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,12 +46,35 @@ copy_free(void *job)
 	free(job);
 }
 
+/* This is not atomic, but it works on a full file system if the old copy has enough blocks. */
+static bool
+copy_overwrite(const struct copy *copy, const char *path)
+{
+	const int fd = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+	bool is_written;
+
+	if (fd < 0)
+		return false;
+	is_written = write(fd, copy->text, copy->len) == (ssize_t) copy->len
+	    && ftruncate(fd, (off_t) copy->len) == 0;
+	return close(fd) == 0 && is_written;
+}
+
+/* An outdated copy must not stay, because `corosync -t` would report changes that are in use. */
 static void
 copy_write(void *job)
 {
 	struct copy *copy = job;
+	char path[COPY_PATH_MAX];
 
 	copy->error = state_file_write(copy->dir, copy->name, copy->text, copy->len, true);
+	if (copy->error == 0)
+		return;
+	(void) snprintf(path, sizeof path, "%s/%s", copy->dir, copy->name);
+	if (copy_overwrite(copy, path))
+		copy->error = 0;
+	else
+		(void) unlink(path);
 }
 
 static void
