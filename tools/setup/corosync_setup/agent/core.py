@@ -7,6 +7,7 @@ import fcntl
 import functools
 import json
 import os
+import pwd
 import re
 import shutil
 import socket
@@ -26,7 +27,7 @@ from ..common.programs import command
 from ..common.protocol import SILENCE_S
 from . import remarks
 from .fallback_ids import ids_of_names
-from .files import file_read, file_write, text_bytes, text_read
+from .files import Owner, file_read, file_write, owner_of, text_bytes, text_read
 
 LOCK_PATIENCE_S = 5
 Requests = Mapping[str, Callable[..., Any]]
@@ -93,6 +94,27 @@ def _places_here(places: Places) -> Places:
     return places
 
 
+def _daemon_uid() -> int:
+    """Returns the user of the running daemon, or else that of its unit."""
+    unit = dict(re.findall(r"(\w+)=(.+)", command(
+        "systemctl", "show", "--property=MainPID,User", "corosync").stdout))
+    with suppress(OSError):
+        status = Path(f"/proc/{unit.get('MainPID', 0)}/status").read_text(errors="replace")
+        return int(re.findall(r"^Uid:\s+\d+\s+(\d+)", status, re.M)[0])
+    user = unit.get("User", "0")
+    with suppress(KeyError):
+        return int(user) if user.isdecimal() else pwd.getpwnam(user).pw_uid
+    return 0
+
+
+def _key_owner(file: Path) -> Owner | None:
+    """A third user who could read the old key must not get the new one."""
+    old = owner_of(file)
+    if not old or old.uid in (0, os.geteuid()):
+        return old
+    return old._replace(uid=_daemon_uid())
+
+
 class Agent:
     def __init__(self, places: Places, connection: list[str]) -> None:
         os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}:/usr/sbin:/usr/local/sbin"
@@ -123,7 +145,8 @@ class Agent:
         self.silence_s = silence_s
 
     def begin(self) -> dict[str, object]:
-        if os.path.isdir("/etc/pve"):
+        # A look at that directory itself would hang or fail with pmxcfs.
+        if "pve" in os.listdir("/etc"):
             raise Refusal(Check.PROXMOX,
                           "This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
                           "Use pvecm.")
@@ -187,8 +210,11 @@ class Agent:
         return (self.directory / (path or "authkey")).stat().st_mtime
 
     def key_write(self, path: str | None, key: str | None) -> None:
-        file_write(self.directory / (path or "authkey"),
-                   None if key is None else bytes.fromhex(key), 0o400)
+        file = self.directory / (path or "authkey")
+        if key is None:
+            file_write(file, None, 0)
+        else:
+            file_write(file, bytes.fromhex(key), 0o400, _key_owner(file))
 
     def members(self) -> list[tuple[int, list[str]]]:
         """Returns each node that the daemon has met, with its addresses."""
