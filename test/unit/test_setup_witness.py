@@ -7,6 +7,7 @@ The daemon reads the files, and corosync-witness works on real ones.
 """
 import io
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -187,6 +188,25 @@ class Storage(Case):
         for host, request, arguments in self.steps.way_back:
             host.call(request, *arguments)
         self.assertEqual(os.listdir(self.directory), [])
+
+    def test_a_witness_is_not_reused_unless_all_nodes_reach_its_directory(self):
+        def elsewhere(action, path, *words):
+            moved = path.replace(self.directory, f"{self.directory}/local")
+            return self.hosts[1].call("witness_tool", action, moved, *words)
+
+        witness._create(self.files, self.path, self.steps)
+        before = sorted(os.listdir(self.directory))
+        witness._reuse_check(self.files, self.path, self.steps)
+        self.assertEqual((sorted(os.listdir(self.directory)), len(self.steps.way_back)),
+                         (before, 1))
+        os.mkdir(f"{self.directory}/local")
+        self.hosts[2].requests["witness_tool"] = elsewhere
+        with self.assertRaisesRegex(Failure, "n1 and n2 do not read the same witness"):
+            witness._reuse_check(self.files, self.path, Run(True))
+        shutil.copy(self.path, f"{self.directory}/local")
+        with self.assertRaisesRegex(Failure, "must be the same storage"):
+            witness._reuse_check(self.files, self.path, self.steps)
+        self.assertTrue(os.path.exists(self.path))
 
     def test_storage_that_a_node_serves_gets_a_warning(self):
         for file in self.files.values():

@@ -7,6 +7,7 @@ A witness is tested before any file names it, and erased only when no daemon use
 from __future__ import annotations
 
 import argparse
+import secrets
 
 from .. import Failure, witness_advice, witness_kinds
 from ..cluster import Cluster, changes_show, equal_check, node_names, pair_note
@@ -134,6 +135,11 @@ def _sharing_check(files: Files, path: str, id_: str) -> None:
                     raise Failure(f"{host.name} does not read what {file.host.name} has written.")
 
 
+def _unshared(error: object, path: str) -> Refusal:
+    return Refusal(Check.WITNESS_STORAGE, f"{error}\n{path} must be the same storage on all nodes, "
+                   "without a cache of their own.")
+
+
 def _create(files: Files, path: str, run: Run) -> str:
     """Returns the id of a new witness that has passed the test."""
     keeper = _hosts(files)[0]
@@ -146,10 +152,41 @@ def _create(files: Files, path: str, run: Run) -> str:
     except Unreachable:
         raise
     except Failure as error:
-        raise Refusal(Check.WITNESS_STORAGE,
-                      f"{error}\n{path} must be the same storage on all nodes, without a cache "
-                      "of their own.") from None
+        raise _unshared(error, path) from None
     return id_
+
+
+def _content(host: Host, path: str) -> Content:
+    """The id is empty if the host finds no witness there."""
+    try:
+        return Content.fetch(host, path)
+    except Unreachable:
+        raise
+    except Failure:
+        return Content("", frozenset(), {})
+
+
+def _reuse_check(files: Files, path: str, run: Run) -> None:
+    """Refuses while the old witness still exists, if a new one would fail its test.
+
+    Only the daemons may write to the old one.  They may do so at any time, so the first host reads
+    it before and after the others.
+    """
+    keeper, *others = _hosts(files)
+    say(f"Step: check that all nodes reach the same {path}.")
+    first, *contents, last = (_content(host, path) for host in (keeper, *others, keeper))
+    for host, content in zip(others, contents):
+        is_current = all(first.writes.get(node, 0) <= count <= last.writes.get(node, count)
+                         for node, count in content.writes.items())
+        if content.id != first.id or not is_current:
+            raise _unshared(f"{keeper.name} and {host.name} do not read the same witness. Check "
+                            "the mounts. Nothing was erased.", path)
+    if not run.dry and not path.startswith("/dev/"):
+        # A directory has room for a second witness, with which the nodes can test their writes.
+        sample = f"{path}.{secrets.token_hex(4)}"
+        _create(files, sample, run)
+        keeper.call("witness_discard", sample)
+        run.way_back.remove((keeper, "witness_discard", (sample,)))
 
 
 def _faults(files: Files) -> list[str]:
@@ -260,7 +297,10 @@ def _path_clear(files: Files, path: str, plan: Plan) -> Files:
     """Checks the path, and frees it of this cluster's earlier witness.  Returns the files then."""
     run, present = plan.run, plan.present
     loose = {place: id_ for _, place, id_ in _loose(files)}
-    _probe(files, path, {**loose, **_named(files)}.get(path))
+    old_id = {**loose, **_named(files)}.get(path)
+    _probe(files, path, old_id)
+    if old_id is not None:
+        _reuse_check(files, path, run)
     if not path.startswith("/dev/"):
         _served_warn(files, path)
     witness_kinds.warn(_hosts(files), path)
