@@ -63,7 +63,8 @@ EXTRA_DIST += test/cluster/matrix.bash test/cluster/matrix_forced.bash \
 	test/cluster/matrix_jobs.bash test/cluster/matrix_drbd test/cluster/matrix_advice.py \
 	test/cluster/matrix_cells.py test/cluster/matrix_model.py
 cluster_tests += test/cluster/setup_failover.test test/cluster/setup_past.test
-cluster_tests += test/cluster/setup_power.test
+cluster_tests += test/cluster/setup_power.test test/cluster/setup_members.test
+cluster_tests += test/cluster/setup_remote.test test/cluster/proxmox_unit.test
 cluster_tests += test/cluster/python.test test/cluster/replicatool.test
 EXTRA_DIST += test/cluster/python.bash
 cluster_tests += test/cluster/client_unit.test test/cluster/recipes.test

@@ -13,6 +13,7 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_setup_time.py test/unit/test_setup_judge.py test/unit/test_setup_files.py \
 	test/unit/test_setup_past.py test/unit/test_setup_uidgid.py test/unit/test_setup_status.py
 unit_scripts += test/unit/test_explain.py
+unit_scripts += test/unit/test_setup_members.py
 unit_scripts += test/unit/test_setup_steps.py test/unit/test_setup_rollback.py
 unit_scripts += test/unit/test_setup_failover.py test/unit/test_setup_layout.py
 unit_scripts += test/unit/test_witness_tool.sh

@@ -51,6 +51,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/node_state.py \
 	tools/setup/corosync_setup/agent/obstacles.py \
 	tools/setup/corosync_setup/agent/pacemaker.py \
+	tools/setup/corosync_setup/agent/pacemaker_key.py \
 	tools/setup/corosync_setup/agent/past.py \
 	tools/setup/corosync_setup/agent/probes.py \
 	tools/setup/corosync_setup/agent/qdevice.py \
@@ -75,6 +76,8 @@ dist_setupcommands_DATA = \
 	tools/setup/corosync_setup/commands/device.py \
 	tools/setup/corosync_setup/commands/dissolve.py \
 	tools/setup/corosync_setup/commands/members.py \
+	tools/setup/corosync_setup/commands/newcomer.py \
+	tools/setup/corosync_setup/commands/removal.py \
 	tools/setup/corosync_setup/commands/restart.py \
 	tools/setup/corosync_setup/commands/service.py \
 	tools/setup/corosync_setup/commands/sync.py \
@@ -84,6 +87,7 @@ dist_setupcommands_DATA = \
 setupcommondir = $(setupmodulesdir)/common
 dist_setupcommon_DATA = \
 	tools/setup/corosync_setup/common/__init__.py \
+	tools/setup/corosync_setup/common/attempts.py \
 	tools/setup/corosync_setup/common/checks.py \
 	tools/setup/corosync_setup/common/cib.py \
 	tools/setup/corosync_setup/common/constants.py \
@@ -109,6 +113,7 @@ dist_setupservices_DATA = \
 	tools/setup/corosync_setup/services/drbd_volumes.py \
 	tools/setup/corosync_setup/services/node_state.py \
 	tools/setup/corosync_setup/services/pacemaker.py \
+	tools/setup/corosync_setup/services/pacemaker_key.py \
 	tools/setup/corosync_setup/services/qdevice.py \
 	tools/setup/corosync_setup/services/qnetd.py \
 	tools/setup/corosync_setup/services/replicas.py \

@@ -36,11 +36,11 @@ State = tuple[list[int], bool]      # the members, and whether they have quorum
 class Cluster:
     """The nodes that the file of this machine lists."""
 
-    def __init__(self, options: Options, first: Settings | None = None) -> None:
-        """With a first file, the cluster does not exist yet."""
+    def __init__(self, options: Options, first: Settings | None = None, leaver: str = "") -> None:
+        """With a first file, the cluster does not exist yet.  `leaver` is about to be removed."""
         self.options, self.is_new = options, first is not None
         self.local = first.host if first else options.connect(socket.gethostname())
-        self.own = first or _own_file(self.local)
+        self.own = first or _leaver_file(self.local, leaver) or _own_file(self.local)
         self.states: dict[int, State] = {}      # as last seen
         self.hosts: dict[int, Host] = {}
         self.absent: list[Node] = []
@@ -192,6 +192,19 @@ class Cluster:
 
         return picture_make(names, self.found, view, source, Forecast(
             ask, "join" if view.members else "start" if self.is_new else "resume"))
+
+
+def _leaver_file(local: Host, name: str) -> Settings | None:
+    """An interrupted removal of this machine has moved its file aside, but has left its key."""
+    if not name or local.text is not None or local.text_before is None:
+        return None
+    with suppress(Failure):
+        file = Settings(local, local.text_before)
+        addresses = node.addresses.values() if (node := file.node(name)) else ()
+        is_here = any(probe.is_own(own) for each in addresses for own in probe.resolve(each))
+        if is_here and any(keys_read([file])):
+            return file
+    return None
 
 
 def _own_file(local: Host) -> Settings:

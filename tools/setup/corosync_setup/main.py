@@ -23,8 +23,8 @@ COMMANDS = ["status.command", *(f"commands.{name}" for name in (
 # These have requests(Agent), for their work on a host.  Imports take most of an agent's time, so it
 # loads them in this order until it knows a request.
 REQUESTS = [f"agent.{name}" for name in (
-    "survey witness units uidgid pacemaker workload drbd qdevice past node_state upgrade switch "
-    "maintenance").split()]
+    "survey witness units uidgid pacemaker workload drbd qdevice past node_state pacemaker_key "
+    "upgrade switch maintenance").split()]
 OBJECTS_PER_COLLECTION = 100000     # more than all imports create
 
 

@@ -44,8 +44,8 @@ def harm(cib: Cib, names: set[str], ours: Cib | None, rival: Cib | None) -> str 
     return None
 
 
-def check(file: Settings, new: list[Host], members: list[Host], options: Options) -> None:
-    """Refuses new hosts whose CIB would do harm in the cluster of this file."""
+def check(file: Settings, new: list[Host], members: list[Host], options: Options) -> bool:
+    """Refuses new hosts whose CIB would do harm.  Returns whether such a CIB was accepted."""
     hosts = [*new, *members]
     cibs = {host: Cib(*cib) for host, cib in zip(hosts, call_all(hosts, "past_cib")) if cib}
     names = {name.lower() for node in file.nodes for name in node.names}
@@ -64,6 +64,7 @@ def check(file: Settings, new: list[Host], members: list[Host], options: Options
             f"Nothing was changed. {offer(Check.FOREIGN_CIB)} keeps that configuration."]))
     for fault in faults:
         say(f"Warning: {fault}")
+    return bool(faults)
 
 
 def set_aside(run: Run, file: Settings, hosts: list[Host]) -> None:
@@ -73,8 +74,15 @@ def set_aside(run: Run, file: Settings, hosts: list[Host]) -> None:
                          for path in host.call("past_set_aside", _state(file))]
 
 
+def file_set_aside(run: Run, files: list[Settings]) -> None:
+    """Keeps the daemons of these hosts from starting again, whichever unit asks for that."""
+    run.step("move corosync.conf aside", [file.host for file in files])
+    for file in [] if run.dry else files:
+        file.host.call("past_file_set_aside", file.text)
+
+
 def leave(run: Run, files: list[Settings]) -> None:
-    """The services of the hosts of these files are stopped.  There is no way back."""
+    """The hosts of these files have left the cluster.  There is no way back."""
     run.step("set aside corosync.conf, the voters and Pacemaker's configuration, and delete the "
              "key", [file.host for file in files])
     for file in [] if run.dry else files:

@@ -83,6 +83,11 @@ class Node:
         return found or {0: self.keys.get("name") or f"node{self.keys.get('nodeid')}.invalid"}
 
     @property
+    def is_placeholder(self) -> bool:
+        """Such an entry only reserves an id and its votes."""
+        return not any(re.fullmatch(r"name|ring\d_addr", key) for key in self.keys)
+
+    @property
     def names(self) -> list[str]:
         """All that the node may be called, the best first."""
         return [*filter(None, [self.keys.get("name")]), *self.addresses.values()]
@@ -338,9 +343,19 @@ class Settings:
                           f"{self.place(wrong[0])} by hand, and run 'corosync-setup sync'.")
         return result
 
+    def _filled(self, position: int, node: Node, two_node: bool) -> Settings:
+        """The voters stay the same when a placeholder gets its name and addresses."""
+        changes = {f"nodelist.node.{position}.{key}": value for key, value in node.keys.items()
+                   if key not in self.nodes[position].keys}
+        if two_node:
+            changes["quorum.two_node"] = "1"
+        return self.assigned(changes)
+
     def changed(self, node: Node, present: bool, two_node: bool) -> Settings:
         """Returns the file with or without the node, which is this one if it is so already."""
         ids = [other.id for other in self.nodes]
+        if present and node.id in ids and self.nodes[ids.index(node.id)].is_placeholder:
+            return self._filled(ids.index(node.id), node, two_node)
         if (node.id in ids) == present:
             return self
         text, nodes = Text(self.text), [other for other in self.nodes if other.id != node.id]

@@ -12,5 +12,6 @@ same name.
     workload  the services on top, with scheduler and replicas
     switch    the daemon and its services in a switch, with obstacles, debs and store
 
-    drbd, maintenance, node_state, pacemaker, past, qdevice, uidgid, units, upgrade, witness
+    drbd, maintenance, node_state, pacemaker, pacemaker_key, past, qdevice, uidgid, units, upgrade,
+    witness
 """

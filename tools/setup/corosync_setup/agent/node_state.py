@@ -1,14 +1,21 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Writes and deletes the record of a new node in the CIB.  services/node_state.py says why."""
+"""Writes and deletes the record of a node in the CIB.  services/node_state.py says why."""
 from __future__ import annotations
 
+import os
+import subprocess
+from contextlib import suppress
 from functools import partial
 from xml.etree import ElementTree
 
-from ..common.programs import must
+from ..common.cib import CIB_FILE, forgetting, xml_read
+from ..common.programs import command_within, must
+from . import pacemaker
 from .core import Agent, Requests
 
+FORGET_S = 5
+LIST_S = 20     # the fencer may have to ask each device for its hosts
 # The controller replaces this value when it updates the state.
 ORIGIN = "corosync-setup"
 # Pacemaker 2.1.7 and later write times for in_ccm and crmd, but still read these words.
@@ -43,5 +50,19 @@ def _create(agent: Agent, number: int, name: str, members: list[int]) -> bool:
     return True
 
 
+def _forget(number: int, name: str) -> None:
+    """A busy controller must not delay the rest of a removal, so this is one short attempt."""
+    if os.path.exists(CIB_FILE):
+        with suppress(subprocess.TimeoutExpired):
+            command_within(FORGET_S, *forgetting(not pacemaker.is_stopped(), number, name))
+
+
+def _can_fence(name: str) -> bool:
+    """Whether the fencer of this host has a device for that node."""
+    listed = must("stonith_admin", "--output-as=xml", f"--timeout={LIST_S}", f"--list={name}")
+    return xml_read(listed).find(".//item") is not None
+
+
 def requests(agent: Agent) -> Requests:
-    return {"node_state_create": partial(_create, agent), "node_state_delete": _delete}
+    return {"node_state_create": partial(_create, agent), "node_state_forget": _forget,
+            "node_state_delete": _delete, "node_state_can_fence": _can_fence}

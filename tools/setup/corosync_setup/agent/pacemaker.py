@@ -37,6 +37,11 @@ def state() -> str:
     return "activating" if unit.get("Job") and shown in ("inactive", "failed") else shown
 
 
+def is_stopped() -> bool:
+    """Whether no process of Pacemaker can write the CIB."""
+    return state() in ("inactive", "failed")
+
+
 def status_xml(**environment: str) -> str:
     """The fencing history would need an answer from the fencer."""
     done = command_within(STATUS_S, "crm_mon", "--output-as=xml", "--inactive",

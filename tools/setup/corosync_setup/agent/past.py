@@ -11,9 +11,12 @@ from itertools import count
 from pathlib import Path
 from xml.etree import ElementTree
 
+from .. import Failure
+from ..common.attempts import Attempts
 from ..common.cib import CIB, Cib
 from ..common.constants import IDS_FILE
 from ..common.witness import NOTE_FILE
+from . import pacemaker
 from .core import Agent, Requests
 
 
@@ -38,6 +41,8 @@ def _cib_set_aside() -> str | None:
     files = sorted(CIB.glob("*"), key=lambda path: path.name == "cib.xml")
     if not files:
         return None
+    if not pacemaker.is_stopped():
+        raise Failure(f"Pacemaker has not stopped, so its configuration stays in {CIB}.")
     place = next(path for number in count()
                  if not os.path.lexists(path := f"{CIB}.old" + f".{number}" * bool(number)))
     os.mkdir(place, 0o750)
@@ -56,21 +61,29 @@ def _records_set_aside(agent: Agent, state: str) -> list[str]:
     return found
 
 
+def _file_set_aside(agent: Agent, text: str) -> None:
+    if agent.file.exists():
+        agent.text_write(None, agent.file.stat().st_mode & 0o777, text)
+
+
 def _leave(agent: Agent, text: str, state: str, keys: list[str | None]) -> str | None:
     """This is one request, so that the end of the command cannot cut it short.
 
     corosync.conf goes first, because a daemon that has it but lacks its voters could get quorum.
     """
-    if agent.file.exists():
-        agent.text_write(None, agent.file.stat().st_mode & 0o777, text)
-    place = _cib_set_aside()
-    _records_set_aside(agent, state)
+    attempts = Attempts()
+    places: list[str | None] = []
+    if attempts.make(_file_set_aside, agent, text):
+        attempts.make(_records_set_aside, agent, state)
+    attempts.make(lambda: places.append(_cib_set_aside()))
     for key in *keys, IDS_FILE:
-        agent.key_write(key, None)
-    return place
+        attempts.make(agent.key_write, key, None)
+    attempts.check()
+    return places[0]
 
 
 def requests(agent: Agent) -> Requests:
     return {"past_cib": cib_read, "past_leave": functools.partial(_leave, agent),
+            "past_file_set_aside": functools.partial(_file_set_aside, agent),
             "past_set_aside": functools.partial(_records_set_aside, agent),
             "past_restore": lambda path: os.replace(f"{path}.old", path)}

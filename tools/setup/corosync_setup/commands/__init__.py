@@ -3,6 +3,8 @@
 """The commands that change a cluster.  A module with commands_add() is listed in main.COMMANDS.
 
     members    init, add, remove and key
+    newcomer   the start of Pacemaker at the end of add
+    removal    the steps of remove that follow its reload
     dissolve   remove --dissolve
     configure  set and link, with consequences for their notes
     service    stop and start

@@ -18,10 +18,9 @@ from ..host import Host
 from ..options import Commands, Options
 from ..run import Run, say
 from ..settings import LINKS_MAX, Node, Settings
-from ..steps.load import NEW_KEY, Load, names_check
+from ..steps.load import KEY_BYTES, NEW_KEY, Load, names_check
 from ..steps.plan import Plan
 from .consequences import consequences
-from .members import KEY_BYTES
 from .restart import pending
 
 RESERVED = {

@@ -70,6 +70,7 @@ def dissolve(options: Options, run: Run) -> str:
     try:
         plan.confirm(leave)
         leave.act(plan)
+        leave.disable(plan)
         if own.has_device:
             qdevice.retire(run, hosts)
         past.leave(run, files)

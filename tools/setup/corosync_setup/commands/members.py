@@ -22,16 +22,17 @@ from ..host import Host, Unreachable, call_all
 from ..options import HOST_HELP, Commands, Options
 from ..picture import rules_of
 from ..run import Run, names, reason, say
-from ..services import node_state, pacemaker, qdevice
+from ..services import node_state, pacemaker, pacemaker_key, qdevice
 from ..settings import WITNESS, Node, Settings
 from ..status import failover
 from ..steps.join import FirstJoin
 from ..steps.leave import FinalLeave
-from ..steps.load import NEW_KEY, Load
+from ..steps.load import KEY_BYTES, KeyChange, Load
 from ..steps.plan import Plan
 from . import dissolve, witness
+from .newcomer import Newcomer
+from .removal import Removal
 
-KEY_BYTES = 256
 GROW = "To add a machine to that cluster, run 'corosync-setup add HOST' on a member."
 CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup sync'."
 
@@ -124,6 +125,7 @@ def init(options: Options, run: Run) -> str:
     join.prepare(plan)
     past.set_aside(run, file, fresh)
     run.key_write(dict.fromkeys(hosts, file), keys.pop() if keys else secrets.token_hex(KEY_BYTES))
+    pacemaker_key.copy(run, [host for host in hosts if host not in fresh], fresh)
     run.texts_write({host: file.text for host in fresh})
     ids.store(run, hosts, file.nodes)
     plan.confirm(join)
@@ -134,15 +136,20 @@ def init(options: Options, run: Run) -> str:
     return f"The cluster runs with quorum on {names(hosts)}."
 
 
-def _newcomer(cluster: Cluster, host: Host, running: dict[int, Host]) -> Node:
+def _newcomer(cluster: Cluster, host: Host, running: dict[int, Host], placeholder: Node | None
+              ) -> Node:
     model = next(node for node in cluster.own.nodes if node.id in running)
     options, used = cluster.options, running[model.id].call("addresses")
     addresses = network.addresses_given(host, options.hosts[0][1], options.links) or [
         network.address_towards(host, link, used.get(str(link))) for link in model.addresses]
     if len(addresses) != len(model.addresses):
         raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
-    known = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before())
-    number = max(known, *cluster.partition()[0]) + 1    # The files may lack a member.
+    if placeholder:
+        say(f"Note: {host.name} gets the entry of node {placeholder.id}, which has no address.")
+        number = placeholder.id
+    else:
+        known = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before())
+        number = max(known, *cluster.partition()[0]) + 1    # The files may lack a member.
     return _node_make(host, number, dict(zip(model.addresses, addresses)))
 
 
@@ -202,10 +209,11 @@ def _vote_give(plan: Plan, files: dict[int, Settings], vote: Load) -> None:
 
 def _candidate(cluster: Cluster, host: Host) -> tuple[Node, bool]:
     """Connects to the other nodes.  Returns the node of the host, and whether a file lists it."""
-    cluster.connect(but=_listed(cluster.own, host))
+    placeholder = next((node for node in cluster.own.nodes if node.is_placeholder), None)
+    cluster.connect(but=_listed(cluster.own, host) or placeholder)
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
     running = cluster.running(needs_quorum=listed is None)
-    node = listed or _newcomer(cluster, host, running)
+    node = listed or _newcomer(cluster, host, running, placeholder)
     if not listed and cluster.own.node(node.names[0]):
         raise Failure(f"Another node has the name {node.names[0]} already.")
     return node, listed is not None
@@ -224,7 +232,7 @@ def add(options: Options, run: Run) -> str:
                 loss=qdevice.loss_text(plan.present))
     file = load.file
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
-    past.check(file, [host] * (not pacemaker.runs(host)), others, options)
+    has_foreign_cib = past.check(file, [host] * (not pacemaker.runs(host)), others, options)
     keys = set(keys_read(load.files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
         raise Refusal(Check.DIFFERENT_KEYS,
@@ -245,6 +253,7 @@ def add(options: Options, run: Run) -> str:
     past.set_aside(run, file, fresh)
     for secret in keys:
         run.key_write({host: own}, secret)
+    has_key = pacemaker_key.copy(run, [each for each in others if each is not host], [host])
     uidgid.copy(run, file.host, [host])
     witness.prepare(cluster, file, run)
     members = dict(sorted(plan.members(plan.present).items(),
@@ -258,8 +267,7 @@ def add(options: Options, run: Run) -> str:
         # The new vote is expected from the reload on, so the start comes first.
         join.act(plan)
         load.act(plan)
-    managers = pacemaker.running(others)
-    if managers:
+    if pacemaker.running(others):
         # Pacemaker may know the node by now, and would fence it if it were taken away again.
         run.keep()
     try:
@@ -271,16 +279,11 @@ def add(options: Options, run: Run) -> str:
         raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
                       ) from None
     witness.follow(plan, file, plan.hosts)
-    if managers and not pacemaker.runs(host):
-        guarded = [number for number, each in plan.present.machines.items() if each.starts_sbd]
-        if guarded and node.id not in guarded:
-            run.advice.append(f"The other nodes use sbd. Before Pacemaker starts on {host.name}, "
-                              "configure sbd there in the same way, and run there: systemctl "
-                              "enable sbd && systemctl stop corosync")
-        run.advice.append(f"Pacemaker now expects {host.name}, and until then cannot start a "
-                          "stopped resource on any node. Install it there, add the machine to the "
-                          f"fencing devices, and run: ssh {host.name} systemctl enable pacemaker "
-                          f"&& {options.line('start', host.name)}")
+    try:
+        Newcomer(plan, node, host, has_key, has_foreign_cib).pacemaker_start()
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\n{host.name} has been added. To start Pacemaker there, or "
+                      "to wait for it, run: " + options.line("start", node.names[0])) from None
     return f"{host.name} is node {node.id} of the cluster."
 
 
@@ -328,9 +331,10 @@ def remove(options: Options, run: Run) -> str:
         return dissolve.dissolve(options, run)
     if not options.host:
         raise Failure("Name the node that shall be removed.")
-    cluster = Cluster(options)
+    name = options.host[0].rpartition("@")[2]
+    cluster = Cluster(options, leaver=name)
     cluster.own.list_check()
-    node = _leaver(cluster, options.host[0].rpartition("@")[2])
+    node = _leaver(cluster, name)
     cluster.connect(but=node)
     last_files = _leaver_reach(cluster, node, run)
     leavers = [file.host for file in last_files]
@@ -354,7 +358,7 @@ def remove(options: Options, run: Run) -> str:
     load = Load(files, minority=Check.MINORITY, leavers=[node.id],
                 loss=qdevice.loss_text(plan.present) or stopped and f"Without {node.names[0]}, the "
                 f"running nodes would be no majority. Start {stopped} first.")
-    rotation = Load(files, NEW_KEY)
+    rotation = KeyChange(files)
     plan.check(leave, load, *[rotation] * file.has_key_file)
     leave.prepare(plan)
     ids.store(run, hosts, [node, *file.nodes])
@@ -363,33 +367,8 @@ def remove(options: Options, run: Run) -> str:
     plan.confirm(leave, load)
     load.act(plan)
     run.keep()
-    try:
-        leave.act(plan)
-        if cluster.own.has_device:
-            qdevice.retire(run, leavers if file.has_device else [*leavers, *hosts])
-        load.verify(plan)
-        if file.has_key_file:
-            _key_change(plan, rotation)
-            run.keep()
-        elif file.is_encrypted:
-            say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and run: "
-                + options.line("sync"))
-        past.leave(run, last_files)
-        # A busy controller can miss each request, which must not leave the machine its key and CIB.
-        pacemaker.forget(run, hosts, node)
-        plan.workload.recovery_await(run, plan.members(plan.state), is_whole=False)
-    except (Failure, KeyboardInterrupt) as error:
-        raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
-                      "command again to complete the removal.") from None
-    witness.follow(plan, file, cluster.hosts)
+    Removal(plan, node, last_files, leave, load, rotation).finish()
     return f"{node.names[0]} is no longer a node of the cluster."
-
-
-def _key_change(plan: Plan, load: Load) -> None:
-    plan.run.key_write(plan.cluster.files, secrets.token_hex(KEY_BYTES))
-    plan.confirm(load)
-    load.act(plan)
-    load.verify(plan)
 
 
 def key(options: Options, run: Run) -> str:
@@ -401,9 +380,9 @@ def key(options: Options, run: Run) -> str:
     cluster.connect()
     equal_check(list(cluster.files.values()))
     cluster.running(needs_quorum=False)
-    plan, load = Plan(cluster, run), Load(cluster.numbered(), NEW_KEY)
+    plan, load = Plan(cluster, run), KeyChange(cluster.numbered())
     plan.check(load)
-    _key_change(plan, load)
+    plan.do(load)
     return "The cluster uses a new key."
 
 

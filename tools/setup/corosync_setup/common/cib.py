@@ -38,6 +38,15 @@ def transient_attributes(cib: ElementTree.Element, node: int) -> dict[str, str]:
             and not re.fullmatch("#.*|shutdown|terminate", name := pair.get("name", ""))}
 
 
+def remote_nodes(cib: ElementTree.Element) -> list[str]:
+    """Guest nodes and bundles with a resource are remote nodes too."""
+    return [each.get(key, "") for key, path in (
+        ("id", "primitive[@provider='pacemaker'][@type='remote']"),
+        ("id", "template[@provider='pacemaker'][@type='remote']"),
+        ("value", "meta_attributes/nvpair[@name='remote-node']"),
+        ("id", "bundle[primitive]")) for each in cib.iterfind(f"configuration/resources//{path}")]
+
+
 def forgetting(is_running: bool, number: int, name: str) -> list[str]:
     if is_running:
         return ["crm_node", "--force", f"--remove={name}"]

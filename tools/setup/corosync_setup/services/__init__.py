@@ -5,10 +5,12 @@
     workload    checks them before a node leaves, and after it returns
     pacemaker   queries and controls Pacemaker
     resources   judges the status of its resources
-    node_state  records a new node as down in the CIB
+    node_state  keeps Pacemaker from fencing a node that is added or removed
     replicas    judges replica groups
     drbd        keeps an UpToDate disk of each DRBD resource, with drbd_volumes
     qdevice     corosync-qdevice and its certificates
     qnetd       the host of corosync-qnetd
     units       the state of the services in systemd
+
+    pacemaker_key  copies the key for remote nodes
 """

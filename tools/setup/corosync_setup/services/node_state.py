@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Records a new node as cleanly down in the CIB.
+"""Keeps a Pacemaker that starts during add or remove from fencing the node.
+
+A new node is recorded as cleanly down in the CIB, and a removed one is deleted there early.
 
 When Pacemaker starts on a member, it copies the node list into the CIB, and each node without a
 state is then fenced.  After an interrupted add, that would hit a node that cannot join yet.
@@ -58,3 +60,10 @@ def recorded_down(run: Run, node: Node, members: Mapping[int, Host], writers: li
                 call_all(writers, "status")
                 run.way_back.insert(0, (manager, "node_state_delete", (name,)))
         raise
+
+
+def forget_early(run: Run, hosts: list[Host], node: Node) -> None:
+    """Nothing is verified here, because pacemaker.forget() follows."""
+    if not run.dry:
+        with suppress(Failure):
+            call_all(hosts, "node_state_forget", node.id, node.names[0])

@@ -105,9 +105,15 @@ def votes_await(run: Run, hosts: list[Host]) -> None:
         for host in having(hosts, "votes", False)])
 
 
-def retire(run: Run, hosts: list[Host]) -> None:
+def stop(run: Run, hosts: list[Host]) -> list[Host]:
+    """Returns the hosts that have the package."""
     hosts = having(hosts, "installed")
     run.do(f"stop {QDEVICE}", hosts, ("device_service", "stop"))
+    return hosts
+
+
+def retire(run: Run, hosts: list[Host]) -> None:
+    hosts = stop(run, hosts)
     run.do(f"disable {QDEVICE}", having(hosts, "enabled"), ("device_service", "disable"))
     run.do("delete the certificates", [host for host in hosts if host.call("device_read")],
            ("device_write", {}))

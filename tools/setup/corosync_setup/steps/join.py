@@ -17,7 +17,7 @@ from ..judge import Danger, Picture, triggered_by_start
 from ..paths import Network
 from ..picture import renamings, rules_of
 from ..run import names, say
-from ..services import drbd, pacemaker, qdevice
+from ..services import drbd, pacemaker, qdevice, units
 from ..settings import WITNESS, Settings
 from ..witness_state import Content
 from .plan import Plan, Step
@@ -64,6 +64,17 @@ def renaming_check(plan: Plan, loaded: Settings, file: Settings) -> None:
     _renamings_refuse(plan, [
         f"{known[node.id]} to {node.names[0]}" for node in file.nodes if node.id in known
         and node.names[0] not in (known[node.id], plan.state.pacemaker_names.get(node.id))])
+
+
+def is_enabled(plan: Plan, number: int) -> bool:
+    """Whether Pacemaker starts at the boot of that node."""
+    facts = plan.cluster.found[number].fencing()
+    return bool(facts and facts.enabled)
+
+
+def disabled_text(host: Host) -> str:
+    return (f"Pacemaker does not start when {host.name} boots. To change that, run there: "
+            "systemctl enable pacemaker")
 
 
 class Join(Step):
@@ -229,8 +240,8 @@ class Join(Step):
         hosts = list(self.starting.values())
         plan.run.do("start corosync", hosts, ("start",))
         until(pacemaker.STOP_PATIENCE_S, "corosync has not started", lambda: [
-            f"The start of corosync is pending on {host.name}." for host, units in zip(
-                hosts, call_all(hosts, "restart_units")) if units["corosync"]["Job"]])
+            f"The start of corosync is pending on {host.name}." for host, shown in zip(
+                hosts, call_all(hosts, "restart_units")) if shown["corosync"]["Job"]])
 
     def _strays_stop(self, plan: Plan) -> list[str]:
         """A daemon outside the cluster could get a second quorum.  Returns what remains to say."""
@@ -268,6 +279,8 @@ class Join(Step):
         managers = [plan.hosts[number] for number in self.managers]
         pacemaker.start(run, [host for host in managers
                               if host in self.paused or not pacemaker.runs(host)])
+        run.advice += [disabled_text(plan.hosts[number]) for number in self.managers
+                       if not is_enabled(plan, number)]
         if any(machine.device_votes for machine in plan.before.machines.values()):
             qdevice.votes_await(run, hosts)
         if plan.state.has_quorum:
@@ -288,6 +301,7 @@ class FirstJoin(Step):
                  ) -> None:
         self.files, self.fresh, self.file = files, fresh, files[min(new)]
         self.hosts = {number: files[number].host for number in new}
+        self.watched: list[Host] = []       # another unit may start corosync again there
 
     def pictures(self, before: Picture) -> list[Picture]:
         loaded = before if before.members else before.loaded(rules_of(self.file))
@@ -298,6 +312,7 @@ class FirstJoin(Step):
             raise Refusal(Check.RUNNING_PACEMAKER,
                           f"Pacemaker runs on {names(managers)}, and would lose corosync. Start it "
                           "again after this command, but first run there: systemctl stop pacemaker")
+        self.watched = units.restarters_warn(host for host in self.fresh if host.active)
         who = ("the hosts" if len(self.hosts) == len(self.files)
                else f"{self.file.host.name} and the other nodes")
         say(f"Step: check that {who} reach each other.")
@@ -312,8 +327,9 @@ class FirstJoin(Step):
 
     def prepare(self, plan: Plan) -> None:
         """The daemon of a fresh host runs alone, with the example file of its package."""
-        plan.run.do("stop corosync", [host for host in self.fresh if host.active],
-                    ("service", "stop"), ("service", "start"))
+        with units.stop_watched(self.watched):
+            plan.run.do("stop corosync", [host for host in self.fresh if host.active],
+                        ("service", "stop"), ("service", "start"))
 
     def act(self, plan: Plan) -> None:
         assert self in plan.confirmed

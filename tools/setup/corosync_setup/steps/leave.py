@@ -3,18 +3,21 @@
 """The step Leave: a daemon stops."""
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Collection, Mapping
 
 from .. import Failure, fallback, witness_state
+from ..common.attempts import Attempts
 from ..common.checks import Check, Refusal, offer
 from ..common.quorum import DEVICE, WITNESS
-from ..host import Host, Unreachable
+from ..host import Host, Unreachable, call_all
 from ..judge import Danger, Picture, triggered_by_leave
 from ..run import names
 from ..services import drbd, pacemaker, units
 from ..settings import Settings
 from .plan import Plan, Step
 
+CANCELED_STOPS_MAX = 3
 MAYBE_FENCED = ("Pacemaker fences a node on which a resource fails to stop. Check that with "
                 "'stonith_admin --history \"*\"' before you repeat the command.")
 OPEN_VOTES = ("The members have not all loaded the same votes from their files, so this could cost "
@@ -61,6 +64,7 @@ class Leave(Step):
     def __init__(self, hosts: Mapping[int, Host], is_judged: bool = True) -> None:
         self.hosts, self.is_judged = dict(hosts), is_judged
         self.numbers = set(hosts)
+        self.watched: list[Host] = []       # another unit may start corosync again there
 
     def pictures(self, before: Picture) -> list[Picture]:
         known = self.hosts.keys() & before.machines.keys()
@@ -72,6 +76,8 @@ class Leave(Step):
             plan.rest_await()
         for host in self.hosts.values():
             _harm_check(host)
+        if self.kind != "restart":
+            self.watched = units.restarters_warn(self.hosts.values())
 
     def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
         if after.members == before.members or not before.has_quorum:
@@ -89,6 +95,13 @@ class Leave(Step):
         return dangers + [Danger("open votes", OPEN_VOTES, Check.UNLOADED_VOTES)] * bool(
             is_in_doubt and fallback.has_open_votes(found))
 
+    def _with_pacemaker(self, plan: Plan) -> set[int]:
+        """A node on which Pacemaker is not installed runs no resources, even if it is unclean."""
+        facts = {number: plan.cluster.found[number].fencing() for number in self.hosts}
+        answered = {number: each for number, each in facts.items()
+                    if each and "systemctl" not in (*each.failed, *each.missing)}
+        return self.numbers - {number for number, each in answered.items() if not each.installed}
+
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
         after = before.changed(self.hosts.keys() & before.machines.keys(), is_member=False)
         away = set(plan.present.members) - set(after.members)
@@ -98,7 +111,7 @@ class Leave(Step):
         found += drbd.leave_dangers([plan.hosts[number] for number in away & plan.hosts.keys()],
                                     list(plan.members(after).values()), self.kind)
         if resources := plan.workload.resources:
-            found.extend(resources.second_copies(self.numbers, self.kind))
+            found.extend(resources.second_copies(self._with_pacemaker(plan), self.kind))
         return found
 
     def prepare(self, plan: Plan) -> None:
@@ -109,8 +122,9 @@ class Leave(Step):
 
     def act(self, plan: Plan) -> None:
         assert self in plan.confirmed
-        plan.run.do("stop corosync", list(self.hosts.values()), ("service", "stop"),
-                    ("service", "start"))
+        with units.stop_watched(self.watched):
+            plan.run.do("stop corosync", list(self.hosts.values()), ("service", "stop"),
+                        ("service", "start"))
 
     def verify(self, plan: Plan) -> None:
         if self.is_judged:
@@ -168,13 +182,19 @@ class FinalLeave(Leave):
                               if host.active and self.is_judged and not plan.run.dry]
 
     def act(self, plan: Plan) -> None:
-        """A node that has left must not start again, so nothing is undone.
-
-        The stop comes first, because sbd resets a machine on which it outlives the daemon.
-        """
+        """A node that has left must not start again, so nothing is undone."""
         assert self in plan.confirmed
-        hosts = list(self.hosts.values())
-        plan.run.do("stop corosync", hosts, ("service", "stop"))
-        plan.run.do("disable corosync", [host for host in hosts if host.enabled],
-                    ("service", "disable"))
-        pacemaker.disable(plan.run, hosts)
+        hosts = plan.run.step("stop corosync", list(self.hosts.values()))
+        # The restart of a watched unit cancels the job of a stop, which is then repeated.
+        for _ in range(CANCELED_STOPS_MAX if self.watched else 0):
+            with suppress(Failure):
+                call_all(hosts, "service", "stop")
+                return
+        call_all(hosts, "service", "stop")
+
+    def disable(self, plan: Plan) -> None:
+        hosts, attempts = list(self.hosts.values()), Attempts()
+        attempts.make(plan.run.do, "disable corosync", [host for host in hosts if host.enabled],
+                      ("service", "disable"))
+        attempts.make(pacemaker.disable, plan.run, hosts)
+        attempts.check()

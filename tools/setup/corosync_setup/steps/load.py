@@ -7,6 +7,7 @@ It checks the whole difference between what they have loaded and the new files, 
 from __future__ import annotations
 
 import re
+import secrets
 import time
 from dataclasses import dataclass, field
 from typing import Collection
@@ -28,6 +29,7 @@ from .plan import Plan, Step
 from .rollback import VoterChange
 
 NEW_KEY = "new"
+KEY_BYTES = 256
 GONE_FOR_GOOD = ("If one is gone for good, run 'corosync-setup remove --accept minority --accept "
                  "inquorate-removal NODE'.")
 
@@ -38,7 +40,8 @@ def names_check(old: Settings, new: Settings) -> None:
              ((a, b) for a in old.nodes for b in new.nodes if a.id == b.id))
     stays = {node.keys.get("name", node.addresses.get(0)) for node in new.nodes}
     if any("name" not in before.keys and before.addresses.get(0) != after.addresses.get(0)
-           and before.addresses.get(0) not in stays for before, after in pairs):
+           and before.addresses.get(0) not in stays
+           for before, after in pairs if not before.is_placeholder):
         raise Failure("Pacemaker and other programs call a node without a name by link 0. Write "
                       "these names into the node list first, and run 'corosync-setup sync'.")
 
@@ -97,8 +100,8 @@ class Load(Step):
             raise Refusal(Check.FULL_STOP,
                           f"{', '.join(blocking)} cannot change in a running cluster. Run "
                           f"'{stop_all(plan)}', repeat this command, and run '{start_all(plan)}'.")
-        secrets = {plan.present.machines[number].key for number in members}
-        if self.key is None and len(secrets) > 1:
+        keys = {plan.present.machines[number].key for number in members}
+        if self.key is None and len(keys) > 1:
             raise Refusal(Check.DIFFERENT_KEYS,
                           "The nodes do not all have the same key file. Run 'corosync-setup sync'.")
 
@@ -124,8 +127,10 @@ class Load(Step):
         changed: set[End] = set()
         for number, old in olds.items():
             new = self.files[number]
+            known = old.votes.keys() - {node.id for node in old.nodes
+                                        if node.is_placeholder and node.id in self.newcomers}
             own = {end for end in new.ends
-                   if end[0] in old.votes and old.ends.get(end) != new.ends[end]}
+                   if end[0] in known and old.ends.get(end) != new.ends[end]}
             changed |= own
             self.moves |= bool(own & old.ends.keys())
             found = plan.cluster.found[number]
@@ -272,3 +277,13 @@ class Load(Step):
             time.sleep(1 + 1.5 / 1000 * max(plan.before.rules.silence_ms, plan.before.patience_ms,
                                             plan.state.rules.silence_ms))
         plan.run.members_await(self.file.votes, hosts, plan.state.has_quorum)
+
+
+class KeyChange(Load):
+    """The nodes get a new key.  Their files have been written already."""
+
+    def __init__(self, files: dict[int, Settings]) -> None:
+        super().__init__(files, NEW_KEY)
+
+    def prepare(self, plan: Plan) -> None:
+        plan.run.key_write(plan.cluster.files, secrets.token_hex(KEY_BYTES))

@@ -6,15 +6,12 @@ from __future__ import annotations
 from typing import Iterator
 from xml.etree.ElementTree import Element
 
+from ..common.cib import remote_nodes
+
 
 def of_pacemaker(cib: Element, units: set[str]) -> Iterator[str]:
     """The units are those that are restarted with the daemon."""
-    remote = [each.get(key, "") for key, path in (
-        ("id", "primitive[@provider='pacemaker'][@type='remote']"),
-        ("id", "template[@provider='pacemaker'][@type='remote']"),
-        ("value", "meta_attributes/nvpair[@name='remote-node']"),
-        ("id", "bundle[primitive]")) for each in cib.iterfind(f"configuration/resources//{path}")]
-    if remote:
+    if remote := remote_nodes(cib):
         yield (f"Pacemaker has remote nodes: {', '.join(remote)}. Their connections end with "
                "Pacemaker, which would then recover or fence them. Remove them first, or stop "
                "Pacemaker on all nodes.")

@@ -25,6 +25,7 @@ from ..picture import picture_make, rules_of
 from ..reach import reach_all
 from ..run import Run, names, say
 from ..services import pacemaker
+from ..services import units
 from ..settings import WITNESS, Settings
 from . import maintenance
 from .obstacles import of_pacemaker
@@ -139,6 +140,7 @@ class Survey:
                             for facts in self.facts.values())
         if not self.is_there:
             self._obstacles_refuse()
+            units.restarters_warn(self.all)
 
     def knet_start_s(self) -> float:
         """Estimates how long the distribution's daemons need to bring a link up and to meet."""
