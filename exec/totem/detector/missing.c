@@ -42,11 +42,15 @@ is_current(const struct totem *t, uint64_t seen_ns)
 /* The ring tries its states in turn, and some of them yield no evidence.  The deadline survives
  * such a gap. */
 bool
+missing_is_recent(const struct totem *t, uint64_t seen_ns)
+{
+	return seen_ns != 0 && t->now_ns <= seen_ns + 15 * paced_ask_ns(t);
+}
+
+bool
 missing_is_pending(const struct totem *t, uint32_t slot)
 {
-	const uint64_t seen_ns = t->peer[slot].missing.seen_ns;
-
-	return seen_ns != 0 && t->now_ns <= seen_ns + 15 * paced_ask_ns(t);
+	return missing_is_recent(t, t->peer[slot].missing.seen_ns);
 }
 
 bool

@@ -221,7 +221,7 @@ receipts_watch(struct totem *t)
 /* --- receiving --- */
 
 /* A node may report itself, and the other nodes on its side of the fault.  Any other report counts
- * only from a healthy sender. */
+ * only from a healthy sender.  Nodes that are reported together do not act against each other. */
 static bool
 is_believed(const struct totem *t, uint32_t from, uint32_t slot)
 {
@@ -230,11 +230,11 @@ is_believed(const struct totem *t, uint32_t from, uint32_t slot)
 
 	if (!missing_concerns(t, from) || t->now_ns < t->peer[slot].cleared_ns + QUICK_NS / 4)
 		return false;
+	if (missing_is_recent(t, t->peer[from].receipt.reported_us_ns))
+		return false;
 	if (slot == from)
 		return true;
-	if (!peer_is_sound(t, from))
-		return false;
-	return reports_own_side || (slot != SELF && !missing_is_current(t, from));
+	return peer_is_sound(t, from) && (reports_own_side || !missing_is_current(t, from));
 }
 
 static void
@@ -242,7 +242,7 @@ finding_take(struct totem *t, uint32_t from, const struct wire_finding *finding)
 {
 	const uint32_t slot = peer_slot(t, finding->node_id);
 
-	if (slot == NO_SLOT || finding->kind >= MISSING_KIND_COUNT)
+	if (slot == NO_SLOT || slot == SELF || finding->kind >= MISSING_KIND_COUNT)
 		return;
 	if (!is_believed(t, from, slot))
 		return;
@@ -250,7 +250,7 @@ finding_take(struct totem *t, uint32_t from, const struct wire_finding *finding)
 	    .since_ns = t->now_ns - ns_sooner(t->now_ns, finding->age_ms * MS_NS),
 	    .earliest_ns = t->now_ns + finding->wait_ms * MS_NS,
 	    .observer_id = t->peer[from].node_id });
-	if (slot != SELF && missing_is_due(t, slot))
+	if (missing_is_due(t, slot))
 		t->timer[TIMER_WATCH] = t->now_ns;
 }
 
@@ -278,6 +278,9 @@ receipt_take(struct totem *t, uint32_t slot, const struct wire_header *header)
 	known->confirmed_counter = receipt.token_counter;
 	known->ring_nonce = receipt.ring_nonce;
 	known->aru = receipt.aru;
+	for (size_t i = 0; i < receipt.finding_count; i++)
+		if (receipt.finding[i].node_id == t->config.node_id)
+			known->reported_us_ns = t->now_ns;
 	for (size_t i = 0; i < receipt.finding_count; i++)
 		finding_take(t, slot, &receipt.finding[i]);
 	if (receipt.is_query)

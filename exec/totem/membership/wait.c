@@ -177,10 +177,11 @@ keeps_its_place(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t answered_ns = peer->paths.answers.sound_ns;
+	const bool gets_our_joins = gather_joined(t, slot) && nodebits_has(&peer->row.mutual, SELF);
 
 	if (t->quorum != TOTEM_INQUORATE || totem_ring_level(t) < TOTEM_LEVEL_VERDICT)
 		return false;
-	if (gather_joined(t, slot) || peer->row.ring.seq > t->ours->id.seq)
+	if (gets_our_joins || peer->row.ring.seq > t->ours->id.seq)
 		return false;
 	return peer_grade(t, slot) == GRADE_PROMPT && answered_ns > t->gather.change_since_ns
 	    && t->now_ns < answered_ns + 2 * paced_ask_ns(t);
