@@ -63,6 +63,16 @@ on_top_ns(const struct run *run, uint64_t sent_ns)
 	return (has_rebooted ? run->day->silence_ns : 0) + (has_stopped ? SEC_NS : 0);
 }
 
+/* In a pair, a faulty node that is quorate alone may have quarantined the healthy one. */
+static bool
+waits_for_quarantine(const struct run *run, uint32_t node)
+{
+	const bool is_outside = !day_has_quorum(run->day, partial_ring(run, node));
+
+	return run->day->nodes == 2 && is_outside
+	    && run->sim->now_ns <= run->partial.quarantine_end_ns + MERGE_NS;
+}
+
 static void
 wait_check(struct run *run, uint32_t node)
 {
@@ -85,6 +95,9 @@ wait_check(struct run *run, uint32_t node)
 		return;
 	due_ns += on_top_ns(run, sent_ns);
 	if (now_ns <= due_ns && EXCUSED("a stop, or promises from before a reboot, come on top"))
+		return;
+	if (waits_for_quarantine(run, node)
+	    && EXCUSED("partial: a quarantine or probation outlasts the fault"))
 		return;
 	if (now_ns > due_ns + waits_unusual_note(run))
 		violation_tick(run, violation_note(run, VIOLATION_WAIT, 3, 1u << node,

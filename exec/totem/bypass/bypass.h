@@ -128,6 +128,7 @@ void report_send_all(struct totem *t, const struct wire_report *report, struct n
 void report_term_tell(struct totem *t, uint32_t slot);	/* if that node may lack it */
 /* B8: whether these nodes (slots) have our term, as far as they come from our ring. */
 bool report_term_is_common(struct totem *t, const struct nodebits *set);
+bool report_is_missing(const struct totem *t);	/* of a bypassed member that answers probes */
 bool report_keeps_apart(const struct totem *t, uint32_t slot);
 
 /* term.c */

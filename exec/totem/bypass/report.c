@@ -93,6 +93,41 @@ others_ask(struct totem *t)
 			tell_send(t, i);
 }
 
+/* Whether B8 would allow no ring with this member while its term is unknown. */
+static bool
+blocks_commit(const struct totem *t, size_t index)
+{
+	const uint32_t slot = t->ours->slot[index];
+
+	if (t->state != TOTEM_OPERATIONAL && t->state != TOTEM_GATHER)
+		return false;
+	return missing_concerns(t, slot) && t->peer[slot].row.ring.seq <= t->ours->id.seq
+	    && !nodebits_has(&t->bypass.apart, index);
+}
+
+/* The fault may be ours.  So the evidence begins when the other members have had time to answer
+ * others_ask(), and names all that have not. */
+static void
+evidence_give(struct totem *t, size_t unknown)
+{
+	struct nodebits mute = { { 0, 0 } };
+
+	if (missing_level(t) < TOTEM_LEVEL_VERDICT || !blocks_commit(t, unknown))
+		return;
+	if (t->now_ns < t->bypass.owed_ns[unknown] + probing_ns(t) * 3 / 2)
+		return;
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		if (loses_reports(t, i) && blocks_commit(t, i))
+			nodebits_add(&mute, t->ours->slot[i]);
+	missing_observe(t, MISSING_REPORT, mute, t->ours->set, t->now_ns);
+}
+
+bool
+report_is_missing(const struct totem *t)
+{
+	return t->ours->out != WIRE_NOBODY && loses_reports(t, t->ours->out);
+}
+
 void
 report_term_tell(struct totem *t, uint32_t slot)
 {
@@ -101,8 +136,10 @@ report_term_tell(struct totem *t, uint32_t slot)
 	if (to == WIRE_NOBODY || t->now_ns < t->bypass.told_ns[to] + paced_ns(t, REPEAT_NS))
 		return;
 	tell_send(t, to);
-	if (loses_reports(t, to))
-		others_ask(t);
+	if (!loses_reports(t, to))
+		return;
+	others_ask(t);
+	evidence_give(t, to);
 }
 
 /* With a collector, the members send us no JOINs that would say so. */

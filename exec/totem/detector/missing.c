@@ -119,7 +119,7 @@ missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
 	cs_assert(evidence->since_ns <= t->now_ns && evidence->kind < MISSING_KIND_COUNT);
 	if (!missing_is_pending(t, slot))
 		*missing = (struct missing) { .since_ns = NEVER, .earliest_ns = NEVER };
-	/* Once the fault has lasted for its shortest time, another attempt does not restart that. */
+	/* Once the shortest wait has passed, another attempt does not restart it. */
 	if (missing->earliest_ns > missing->seen_ns)
 		missing->earliest_ns = evidence->earliest_ns;
 	missing->since_ns = ns_sooner(missing->since_ns, evidence->since_ns);

@@ -62,7 +62,8 @@ place_note(struct totem *t, const struct wire_token *token)
 
 	t->order.stuck = (struct stuck) { .aru = token->aru, .owner = token->aru_owner,
 	    .since_ns = t->now_ns, .seen_ns = t->now_ns };
-	if (t->missing.has_evidence && serves && (has_moved || token->aru_owner == 0))
+	if (t->missing.has_evidence && serves && (has_moved || token->aru_owner == 0)
+	    && !report_is_missing(t))
 		missing_forget_all(t);
 }
 

@@ -92,11 +92,13 @@ verdicts_adopt(struct totem *t, uint32_t from)
 	const struct nodebits named = nodebits_or(row->accused, row->unanswered);
 	const struct nodebits fresh = nodebits_minus(nodebits_and(named, t->gather.mates),
 	    t->gather.accused);
+	const bool is_named_too = nodebits_has(&named, SELF)
+	    || missing_is_recent(t, t->peer[from].receipt.reported_us_ns);
 
 	cs_assert(t->state == TOTEM_GATHER);
 	if (nodebits_has(&row->accused, SELF))
 		accusation_log(t, from);
-	if (nodebits_has(&named, SELF) || t->peer[from].given_up != TOTEM_CAUSE_NONE)
+	if (is_named_too || t->peer[from].given_up != TOTEM_CAUSE_NONE)
 		return;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		const bool is_member = nodebits_has(&t->ours->set, slot);

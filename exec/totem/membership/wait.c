@@ -239,7 +239,7 @@ evidence_look(struct totem *t, struct nodebits unfit, uint64_t unfit_until_ns)
 
 	nodebits_add(&members, SELF);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		if (!nodebits_has(&t->ours->set, slot) || t->peer[slot].given_up != TOTEM_CAUSE_NONE)
+		if (!nodebits_has(&t->ours->set, slot) || !missing_concerns(t, slot))
 			continue;
 		nodebits_add(&members, slot);
 		if (!nodebits_has(&t->gather.expected, slot) || !peer_is_sound(t, slot))
