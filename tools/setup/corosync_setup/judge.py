@@ -259,8 +259,8 @@ def _shorter_or(picture: Picture, key: str, most_ms: int, other: str) -> str:
 
 def _shorter_device_or(picture: Picture, watchdog_s: int, other: str) -> str:
     times = None if picture.has_outdated_sbd else device_times_ms(watchdog_s)
-    return ("Run 'corosync-setup set quorum.device.timeout={} quorum.device.sync_timeout={}', and "
-            "run 'corosync-setup restart'.".format(*times) if times else other)
+    return ("Run 'corosync-setup set quorum.device.timeout={} quorum.device.sync_timeout={}'."
+            .format(*times) if times else other)
 
 
 def _of_sbd(picture: Picture) -> Iterator[Danger]:

@@ -17,6 +17,7 @@ from ..common.edit import Text
 from ..host import Host
 from ..options import Commands, Options
 from ..run import Run, say
+from ..services import qdevice
 from ..settings import LINKS_MAX, Node, Settings
 from ..steps.load import KEY_BYTES, NEW_KEY, Load, names_check
 from ..steps.plan import Plan
@@ -110,6 +111,21 @@ def _connected(options: Options, changes: Mapping[str, str | None] | None = None
     return cluster
 
 
+def _device_restart(cluster: Cluster, run: Run) -> None:
+    """corosync-qdevice reads its keys only at its start, and misses a timeout that got shorter."""
+    run.keep()
+    members = cluster.members()
+    hosts = qdevice.having(list(members.values()), "active")
+    if not hosts:
+        return
+    if not cluster.own.is_majority(members, with_device=False):
+        run.advice.append("corosync-qdevice keeps its old keys, because quorum depends on it. "
+                          "Repeat this 'corosync-setup set' when all nodes are members.")
+        return
+    voting = qdevice.having(hosts, "votes")
+    qdevice.votes_await(run, [host for host in qdevice.launch(run, hosts) if host in voting])
+
+
 def keys_set(options: Options, run: Run) -> str:
     changes = dict(options.assignments)
     cluster = _connected(options, changes)
@@ -126,8 +142,7 @@ def keys_set(options: Options, run: Run) -> str:
                    for number, host in cluster.hosts.items()
                    if number in options.next_addresses and not host.active]
     if any(key.startswith("quorum.device.") for key in changes):
-        run.advice.append("corosync-qdevice reads its keys when it starts. Run: "
-                          + options.line("restart"))
+        _device_restart(cluster, run)
     return "The files have " + ", ".join(f"{key}={value}" if value else f"no {key}"
                                          for key, value in changes.items()) + "."
 
