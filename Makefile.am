@@ -66,6 +66,7 @@ include test/foreign/local.mk
 include test/guest/local.mk
 include test/rdma/local.mk
 include test/dlm/local.mk
+include test/drbd/local.mk
 include test/qualify/local.mk
 include test/bench/local.mk
 include examples/local.mk

@@ -96,6 +96,7 @@ cluster_tests += test/cluster/witness_storage.test
 EXTRA_DIST += test/cluster/witness.bash test/cluster/witness_ceph.bash test/cluster/witness_nfs.bash
 EXTRA_DIST += test/cluster/witness_unit.test test/cluster/setup_promises.test
 EXTRA_DIST += test/cluster/host_unit.test test/cluster/drop_ins.test
+EXTRA_DIST += test/cluster/setup_pgsql.test
 EXTRA_DIST += test/cluster/witness_fuse.bash test/cluster/witness_fuse.py
 cluster_tests += test/cluster/libquorum.test
 cluster_tests += test/cluster/device.test
