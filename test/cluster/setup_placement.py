@@ -39,6 +39,8 @@ def pairs(tag, values):
 def resources(kind):
     a, b = (f'<primitive id="{name}" class="ocf" provider="pacemaker" type="Stateful">'
             f'{pairs("utilization", {"cpu": 1})}</primitive>' for name in "ab")
+    if kind == "remote":
+        return a.replace("Stateful", "remote")
     if kind.endswith("bundle"):
         promoted = int(kind == "promoted bundle")
         meta = pairs("meta_attributes", {"container-attribute-target": "host"})
@@ -81,7 +83,7 @@ def cib_start(path, kind, allowed):
     """Returns the CIB of a cluster that has started its resources."""
     options = {"stonith-enabled": "false", "symmetric-cluster": str(kind != "opt-in").lower(),
                "node-health-strategy": "migrate-on-red", "placement-strategy": "utilization",
-               "shutdown-lock": str(kind == "lock").lower()}
+               "shutdown-lock": str(kind == "lock").lower(), "maintenance-mode": "false"}
     nodes = states = ""
     for node in 1, 2, 3:
         lasting = {"fits": node in allowed | {1}, "standby": "off", "maintenance": "false"}
@@ -140,6 +142,13 @@ def verdict(path, started, obstacle="", blocked=(), leaver="n1"):
     return "refuse" if refusals else "warn"
 
 
+def restart_verdict(path, started, maintenance):
+    path.write_text(started.replace('name="maintenance-mode" value="false"',
+                                    f'name="maintenance-mode" value="{maintenance}"'))
+    now = pacemaker.status_parse(agent_pacemaker.status_xml())
+    return "refuse" if list(now.lost_connections([1])) else "accept"
+
+
 def cases(path):
     """Yields the name, the verdict and the expected verdict of each case."""
     for kind, allowed in itertools.product(KINDS, (set(), {3}, OTHERS)):
@@ -154,6 +163,12 @@ def cases(path):
     for kind, expected in (("single", "warn"), ("single with peer fence", "refuse"),
                            ("peer fence", "refuse"), ("lock", "refuse"), ("attribute", "refuse")):
         yield kind, verdict(path, cib_start(path, kind, OTHERS)), expected
+    for kind in "remote", "bundle", "ban":
+        started = cib_start(path, kind, OTHERS)
+        for maintenance in "true", "false":
+            is_lost = kind != "ban" and maintenance == "true"
+            yield (f"a restart with {kind} and maintenance-mode={maintenance}",
+                   restart_verdict(path, started, maintenance), "refuse" if is_lost else "accept")
     for kind, alone in ("bundle", "warn"), ("promoted bundle", "refuse"):
         started = cib_start(path, kind, OTHERS)
         for leaver in "n1", "n2", "n3":
