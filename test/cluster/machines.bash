@@ -150,9 +150,11 @@ sbd_watch()		# I LOG
 	disown $!
 }
 
-# Without systemd, a small program receives the log of sbd.
+# Without systemd, a small program receives the log of sbd.  sbd_environment can hold variables
+# that differ from those of Pacemaker.
 sbd_start()		# I
 {
+	local machine_environment="${machine_environment-} ${sbd_environment-}"
 	if ! in_machine "$1" test -S /dev/log; then
 		service_start "$1" syslog python3 -uc 'if True:
 			import socket
@@ -247,11 +249,12 @@ corosync_options()
 	    "--state-dir /var/lib/corosync"
 }
 
-# The options are words.
+# The options are words.  daemon_environment[I] can hold further variables for that daemon.
 # shellcheck disable=SC2046
 corosync_start()	# I
 {
 	local command=(corosync)
+	local machine_environment="${machine_environment-} ${daemon_environment[$1]-}"
 	[ "$flavour" != ours ] || [ -z "${DAEMON_NICE-}" ] ||
 		command=(nice -n "$DAEMON_NICE" corosync -p)
 	service_start "$1" daemon "${command[@]}" -f $(corosync_options)

@@ -4,22 +4,36 @@
  * A library for LD_PRELOAD that imitates disks that hang.  While the file in SLOW_DISK exists,
  * no sync returns.  While the file in SLOW_LOG_DISK exists, log files can neither be opened
  * nor written.  The library recognises log files by O_APPEND, which the daemon uses only for them.
+ * With SLOW_DISK_MS the disk is only slow, and each of these calls waits for at most that time.
  */
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#define PAUSE_MS	20
+
+static long long
+now_ms(void)
+{
+	struct timespec now;
+
+	(void) clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
 static void
 disk_wait(const char *variable)
 {
-	const struct timespec pause = { 0, 20000000 };
-	const char *path = getenv(variable);
+	const struct timespec pause = { 0, PAUSE_MS * 1000000 };
+	const char *path = getenv(variable), *limit = getenv("SLOW_DISK_MS");
+	const long long until_ms = limit != NULL ? now_ms() + strtoll(limit, NULL, 10) : LLONG_MAX;
 
-	while (path != NULL && access(path, F_OK) == 0)
+	while (path != NULL && access(path, F_OK) == 0 && now_ms() < until_ms)
 		(void) nanosleep(&pause, NULL);
 }
 
