@@ -28,7 +28,8 @@ drop_rules()		# KIND ARGUMENT
 drop_begin()		# KIND ARGUMENT
 {
 	local rules
-	rules=$(drop_rules "$@") && in_switch nft "table bridge partial {
+	rules=$(drop_rules "$@") || bail "There is no fault \"$*\"."
+	in_switch nft "table bridge partial {
 		chain line { type filter hook forward priority 0; $rules }; }" ||
 		bail "The fault \"$*\" cannot be made."
 }
