@@ -150,6 +150,9 @@ function has_word(words, word)
 function layer_breach(room, name, angle,    row, words)
 {
 	sub(/^include\//, "", name)
+	if (name == "exec/totem/detector/private.h" && room != "test" \
+	    && !begins(FILENAME, "exec/totem/detector/"))
+		return "only exec/totem/detector may use it; add a function to detector.h"
 	if (room == "test" || room == "scripts" || (!angle && room_of(name) == room))
 		return ""
 	if (has_word("exec/base/assert.c:stdio.h include/corosync/hdb.h:qb/qbhdb.h",

@@ -216,7 +216,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 	case WIRE_DATA:
 		return order_on_data(t, body, len, header->flags);
 	case WIRE_TOKEN:
-		t->peer[slot].receipt.received_counter = header->counter;
+		watch_on_token(t, slot, header->counter);
 		if ((header->flags & WIRE_FLAG_TEST) != 0)
 			break;
 		return on_token(t, slot, body, len);

@@ -107,7 +107,7 @@ lease_silence_ns(const struct totem *t, uint32_t slot)
 	    t->timing.probe_count * t->timing.probe_ns + spare_ns(t, length));
 	for (size_t i = 0; i < t->ours->member_count; i++)
 		silent += t->ours->slot[i] != SELF
-		    && t->peer[t->ours->slot[i]].confirmed_ns + silence_ns / 2 <= t->now_ns;
+		    && watch_confirmed_ns(t, t->ours->slot[i]) + silence_ns / 2 <= t->now_ns;
 	return ns_sooner(2 * silent >= t->ours->member_count ? silence_ns : NEVER,
 	    t->timing.silence_ns);
 }
@@ -140,7 +140,7 @@ uint64_t
 lease_short_due_ns(const struct totem *t, uint32_t slot, uint64_t ask_ns)
 {
 	const struct lease *lease = &t->peer[slot].lease;
-	const uint64_t asked_ns = t->peer[slot].asked_ns;
+	const uint64_t asked_ns = watch_asked_ns(t, slot);
 
 	if (lease->granted_ns == 0 || lease->granted_ns >= wish_ns(t) || t->pace.doublings > 0)
 		return NEVER;

@@ -38,7 +38,8 @@ memory_init(struct totem *t)
 		return -ENOMEM;
 	t->arena = malloc(ARENA_BYTES);
 	t->peer = calloc(TOTEM_NODES_MAX, sizeof *t->peer);
-	return t->arena == NULL || t->peer == NULL ? -ENOMEM : 0;
+	t->watch = watches_new();
+	return t->arena == NULL || t->peer == NULL || t->watch == NULL ? -ENOMEM : 0;
 }
 
 int
@@ -101,6 +102,7 @@ totem_free(struct totem *t)
 	for (size_t i = 0; t->peer != NULL && i < TOTEM_NODES_MAX; i++)
 		free(t->peer[i].assembly.memory);
 	free(t->peer);
+	free(t->watch);
 	free(t->arena);
 	free(t);
 	return NULL;

@@ -3,7 +3,7 @@
  *
  * Tests verdicts (D5), quarantine (D8) and probation (D9) in states that few simulated days reach.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 #include "test/support/libcheck.h"
 
 #define HEALTHY		1u
@@ -16,9 +16,11 @@ stalled_for(uint64_t span_ns, enum standing standing)
 {
 	static struct totem totem;
 	static struct peer peers[DEGRADED + 1];
+	static struct watch watches[DEGRADED + 1];
 	struct totem *t = memset(&totem, 0, sizeof totem);
 
 	t->peer = memset(peers, 0, sizeof peers);
+	t->watch = memset(watches, 0, sizeof watches);
 	t->state = TOTEM_OPERATIONAL;
 	t->timing = totem_timing_default(3);
 	t->timing.silence_ns = 6 * SEC_NS;
@@ -31,9 +33,18 @@ stalled_for(uint64_t span_ns, enum standing standing)
 		nodebits_add(&t->ours->set, peer_add(t, slot + 1, /* configured= */ true));
 		t->peer[slot].paths.answers.sound_ns = t->now_ns;
 	}
-	t->stall.since_ns = t->stall.marked_ns = t->peer[DEGRADED].sick_ns = BEGIN_NS;
-	t->peer[DEGRADED].standing = standing;
+	t->stall.since_ns = t->stall.marked_ns = t->watch[DEGRADED].sick_ns = BEGIN_NS;
+	t->watch[DEGRADED].standing = standing;
 	return t;
+}
+
+static bool
+is_blamed(const struct totem *t, uint32_t slot)
+{
+	struct evidence evidence = { .now_ns = t->now_ns };
+
+	stall_evidence_fill(t, slot, &evidence.stall);
+	return exclusion_decide(&evidence).rule != TOTEM_RULE_NONE;
 }
 
 START_TEST(slow_member_stays_while_promised)
@@ -41,9 +52,9 @@ START_TEST(slow_member_stays_while_promised)
 	struct totem *t = stalled_for(26 * SEC_NS, STANDING_SLOW);
 
 	t->peer[DEGRADED].paths.answers.steady_ns = 3 * SEC_NS;
-	ck_assert(stall_is_blamed_on(t, DEGRADED));
+	ck_assert(is_blamed(t, DEGRADED));
 	t->peer[DEGRADED].lease.given_ns = t->now_ns + SEC_NS;
-	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+	ck_assert(!is_blamed(t, DEGRADED));
 }
 END_TEST
 
@@ -52,9 +63,9 @@ START_TEST(told_deadline_brings_verdict)
 	struct totem *t = stalled_for(3 * SEC_NS, STANDING_SICK);
 
 	answers_distrust(&t->peer[DEGRADED].paths.answers);
-	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+	ck_assert(!is_blamed(t, DEGRADED));
 	stall_on_probe(t, HEALTHY, &(struct wire_probe) { .sick_node = DEGRADED + 1 });
-	ck_assert(stall_is_blamed_on(t, DEGRADED));
+	ck_assert(is_blamed(t, DEGRADED));
 }
 END_TEST
 
@@ -63,10 +74,10 @@ START_TEST(recovered_member_gets_a_moment)
 	struct totem *t = stalled_for(20 * SEC_NS, STANDING_SICK);
 
 	answers_distrust(&t->peer[DEGRADED].paths.answers);
-	t->peer[DEGRADED].recovered_ns = t->now_ns - SEC_NS / 2;
-	ck_assert(!stall_is_blamed_on(t, DEGRADED));
-	t->peer[DEGRADED].recovered_ns = t->now_ns - SEC_NS;
-	ck_assert(stall_is_blamed_on(t, DEGRADED));
+	t->watch[DEGRADED].recovered_ns = t->now_ns - SEC_NS / 2;
+	ck_assert(!is_blamed(t, DEGRADED));
+	t->watch[DEGRADED].recovered_ns = t->now_ns - SEC_NS;
+	ck_assert(is_blamed(t, DEGRADED));
 }
 END_TEST
 
@@ -75,7 +86,7 @@ START_TEST(withheld_promises_follow_at_once)
 	struct totem *t = stalled_for(5 * SEC_NS, STANDING_SICK);
 
 	t->stall.has_marks = t->stall.limits = true;
-	t->peer[DEGRADED].degraded_ns = t->now_ns;
+	t->watch[DEGRADED].degraded_ns = t->now_ns;
 	t->timer[TIMER_WATCH] = t->now_ns + SEC_NS;
 	ck_assert_uint_lt(stall_promise_ns(t, DEGRADED, 6 * SEC_NS), 6 * SEC_NS);
 	stall_restart(t);
@@ -100,9 +111,9 @@ START_TEST(later_fault_moves_the_deadline)
 	answers_distrust(&t->peer[DEGRADED].paths.answers);
 	look_after(t, 0);
 	look_after(t, 5 * SEC_NS);
-	ck_assert(!stall_is_blamed_on(t, DEGRADED));
+	ck_assert(!is_blamed(t, DEGRADED));
 	look_after(t, 5 * SEC_NS);
-	ck_assert(stall_is_blamed_on(t, DEGRADED));
+	ck_assert(is_blamed(t, DEGRADED));
 }
 END_TEST
 
@@ -112,11 +123,11 @@ START_TEST(own_outage_marks_no_member)
 
 	t->now_ns += 3 * SEC_NS;
 	stall_look(t);
-	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_GOOD);
+	ck_assert_int_eq(t->watch[DEGRADED].standing, STANDING_GOOD);
 	look_after(t, MS_NS);
-	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_GOOD);
+	ck_assert_int_eq(t->watch[DEGRADED].standing, STANDING_GOOD);
 	look_after(t, SEC_NS);
-	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_SICK);
+	ck_assert_int_eq(t->watch[DEGRADED].standing, STANDING_SICK);
 }
 END_TEST
 
@@ -138,7 +149,7 @@ START_TEST(new_delay_is_no_outage)
 
 	t->peer[DEGRADED].paths.answers.steady_ns = SEC_NS;
 	look_after(t, 0);
-	ck_assert_int_eq(t->peer[DEGRADED].standing, STANDING_SLOW);
+	ck_assert_int_eq(t->watch[DEGRADED].standing, STANDING_SLOW);
 }
 END_TEST
 
@@ -157,7 +168,7 @@ degraded_is_excluded(void)
 
 	nodebits_remove(&t->ours->set, DEGRADED);
 	t->ours->member_count--;
-	t->peer[DEGRADED].probation.has_failed = true;
+	t->watch[DEGRADED].probation.has_failed = true;
 	return t;
 }
 
@@ -175,7 +186,7 @@ START_TEST(degraded_accuser_is_not_believed)
 
 	accusation_hear(t, HEALTHY, DEGRADED);
 	ck_assert(peer_is_accused(t, DEGRADED));
-	t->peer[HEALTHY].standing = STANDING_SICK;
+	t->watch[HEALTHY].standing = STANDING_SICK;
 	ck_assert(!peer_is_accused(t, DEGRADED));
 }
 END_TEST
@@ -187,6 +198,20 @@ START_TEST(accused_peer_is_on_no_side)
 	ck_assert(may_act(t, (struct side) { .without = HEALTHY }));
 	accusation_hear(t, HEALTHY, DEGRADED);
 	ck_assert(!may_act(t, (struct side) { .without = HEALTHY }));
+}
+END_TEST
+
+START_TEST(side_evidence_has_the_last_needed_answer)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_SICK);
+	const struct side side = { .without = DEGRADED };
+
+	answers_distrust(&t->peer[DEGRADED].paths.answers);
+	t->peer[HEALTHY].paths.answers.sound_ns = t->now_ns - MS_NS;
+	ck_assert(side_evidence(t, side).is_possible);
+	ck_assert_uint_eq(side_evidence(t, side).answered_ns, t->now_ns - MS_NS);
+	t->peer[HEALTHY].given_up = TOTEM_CAUSE_LEFT;
+	ck_assert(!side_evidence(t, side).is_possible);
 }
 END_TEST
 
@@ -208,7 +233,7 @@ START_TEST(needed_node_leaves_quarantine)
 	struct totem *t = degraded_is_excluded();
 
 	(void) quarantine_begin(t, DEGRADED, QUARANTINE_STALL);
-	t->peer[DEGRADED].blamed_ns = t->now_ns;
+	t->watch[DEGRADED].blamed_ns = t->now_ns;
 	t->peer[DEGRADED].given_up = TOTEM_CAUSE_HELD_UP;
 	ck_assert(peer_is_ignored(t, DEGRADED));
 	t->peer[HEALTHY].given_up = TOTEM_CAUSE_LEFT;
@@ -234,7 +259,7 @@ END_TEST
 START_TEST(reload_waits_two_seconds_for_a_merge)
 {
 	struct totem *t = degraded_is_excluded();
-	struct probation *p = &t->peer[DEGRADED].probation;
+	struct probation *p = &t->watch[DEGRADED].probation;
 
 	t->quorum = TOTEM_QUORATE;
 	totem_probation_allow(t, true);
@@ -264,6 +289,7 @@ main(void)
 	tcase_add_test(tc, new_delay_is_no_outage);
 	tcase_add_test(tc, degraded_accuser_is_not_believed);
 	tcase_add_test(tc, accused_peer_is_on_no_side);
+	tcase_add_test(tc, side_evidence_has_the_last_needed_answer);
 	tcase_add_test(tc, ring_that_went_on_outranks_ours);
 	tcase_add_test(tc, needed_node_leaves_quarantine);
 	tcase_add_test(tc, queued_answer_is_no_return);

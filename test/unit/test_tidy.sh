@@ -289,6 +289,7 @@ exec/totem/bad.c <corosync/cpg.h>
 exec/totem/bad.c "exec/net/net.h"
 exec/totem/bad.c "exec/ring/shell.h"
 exec/totem/bad.c "config.h"
+exec/totem/bad.c "exec/totem/detector/private.h"
 exec/totem/bad.c "../net/net.h"
 exec/net/bad.c "exec/totem/totem.h"
 exec/net/bad.c "exec/ring/shell.h"

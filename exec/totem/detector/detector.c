@@ -19,7 +19,7 @@
  * After a pause of this process nobody is accused (detector_forgive_all()).  That follows the idea
  * of local health in Lifeguard, arXiv 1707.00788.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 /* --- times --- */
 
@@ -65,16 +65,17 @@ void
 detector_ask(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	struct wire_probe probe = { .sent_ns = t->now_ns, .lease_ns = lease_ask(t, slot) };
 
 	if (peer->lease.releases > 0)
 		peer->lease.releases--;
-	if (peer->probe_stamp == 0) {
-		peer->probe_stamp = prng_u64(&t->prng);
-		peer->first_asked_ns = t->now_ns;
+	if (watch->probe_stamp == 0) {
+		watch->probe_stamp = prng_u64(&t->prng);
+		watch->first_asked_ns = t->now_ns;
 	}
-	probe.stamp = peer->probe_stamp + ++peer->paths.answers.asked;
-	peer->asked_ns = t->now_ns;
+	probe.stamp = watch->probe_stamp + ++peer->paths.answers.asked;
+	watch->asked_ns = t->now_ns;
 	stall_tell(t, slot, &probe);
 	probe_put(t, slot, WIRE_PROBE, &probe);
 	answers_ask(&t->routing, &peer->paths.answers);
@@ -112,7 +113,7 @@ probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
 		const uint64_t most_ns = promise_allowed_ns(t, slot, probe.lease_ns);
 
 		answer.lease_ns = lease_grant(t, slot, &probe, most_ns);
-		t->peer[slot].withheld = most_ns < probe.lease_ns ? probe
+		t->watch[slot].withheld = most_ns < probe.lease_ns ? probe
 		    : (struct wire_probe) { .lease_ns = 0 };
 	}
 	stall_tell(t, slot, &answer);
@@ -122,7 +123,7 @@ probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
 void
 detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	t->peer[slot].has_leases |= probe->complete;
+	t->watch[slot].has_leases |= probe->complete;
 	lease_on_wish(t, slot, probe);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
 	stall_on_probe(t, slot, probe);
@@ -139,6 +140,7 @@ static void
 answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
 {
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	struct answers *answers = &peer->paths.answers;
 	const bool was_sound = peer_is_sound(t, slot);
 	const bool returns = !was_sound && answers->points == 0;
@@ -146,7 +148,7 @@ answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
 	answers_score(&t->routing, answers, number, sent_ns);
 	if (!was_sound && answers->points == 0 && peer_is_member(t, slot))
 		peer->awaited_ns = t->now_ns;
-	if (returns && answers->burst_ns == t->now_ns && peer->asked_ns < t->now_ns
+	if (returns && answers->burst_ns == t->now_ns && watch->asked_ns < t->now_ns
 	    && number < answers->asked && answers->points == 0)
 		detector_ask(t, slot);
 	for (uint64_t paid = 0; paid < answers->points && (returns || number == answers->asked);
@@ -158,32 +160,34 @@ static void
 detector_confirm(struct totem *t, uint32_t slot, uint64_t at_ns)
 {
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	uint64_t *most_ns = &peer->paths.round_trips.silence_most_ns;
 
-	if (at_ns <= peer->confirmed_ns)
+	if (at_ns <= watch->confirmed_ns)
 		return;
 	if (nodebits_has(&t->ours->set, slot) && peer->given_up == TOTEM_CAUSE_NONE) {
-		const uint64_t silent_ns = at_ns - peer->confirmed_ns;
+		const uint64_t silent_ns = at_ns - watch->confirmed_ns;
 
 		if (!t->timing.announced)
 			*most_ns = ns_later(*most_ns, silent_ns);
 		if (silent_ns > 2 * t->timing.heartbeat_ns)
 			totem_trace(t, TOTEM_TRACE_SILENCE, peer->node_id, silent_ns, at_ns, 0);
 	}
-	peer->confirmed_ns = at_ns;
-	if (at_ns >= peer->closed_ns)
-		peer->closed_ns = 0;
-	peer->probes_sent = 0;
+	watch->confirmed_ns = at_ns;
+	if (at_ns >= watch->closed_ns)
+		watch->closed_ns = 0;
+	watch->probes_sent = 0;
 }
 
 void
 detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	/* The answer to an earlier probe may have been on its way when the daemon died. */
-	const uint64_t closed_ns = answer->sent_ns < peer->closed_ns ? peer->closed_ns : 0;
-	const uint64_t number = answer->stamp - peer->probe_stamp;
-	const bool has_possible_time = answer->sent_ns >= peer->first_asked_ns
+	const uint64_t closed_ns = answer->sent_ns < watch->closed_ns ? watch->closed_ns : 0;
+	const uint64_t number = answer->stamp - watch->probe_stamp;
+	const bool has_possible_time = answer->sent_ns >= watch->first_asked_ns
 	    && answer->sent_ns <= t->now_ns;
 
 	if (answer->sent_ns <= t->now_ns)
@@ -192,7 +196,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	/* An answer to a probe that we did not send proves nothing. */
 	if (number - 1 >= peer->paths.answers.asked || !has_possible_time)
 		return;
-	peer->has_leases |= answer->complete;
+	watch->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer);
 	trip_count(&t->routing, &peer->paths.round_trips, t->now_ns - answer->sent_ns);
 	bridges_content(t, slot);
@@ -200,7 +204,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
 	answer_count(t, slot, number, answer->sent_ns);
-	peer->closed_ns = closed_ns;
+	watch->closed_ns = closed_ns;
 	t->timer[TIMER_WATCH] = ns_sooner(t->timer[TIMER_WATCH],
 	    ns_later(t->now_ns, lease_short_due_ns(t, slot, paced_ask_ns(t))));
 	version_hear(t, slot, answer, /* is_answer= */ true);
@@ -219,8 +223,8 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 void
 detector_begin(struct totem *t, uint32_t slot)
 {
-	t->peer[slot].confirmed_ns = t->now_ns;
-	t->peer[slot].closed_ns = t->peer[slot].probes_sent = 0;
+	t->watch[slot].confirmed_ns = t->now_ns;
+	t->watch[slot].closed_ns = t->watch[slot].probes_sent = 0;
 	t->timer[TIMER_WATCH] = t->now_ns;
 }
 
@@ -239,26 +243,28 @@ reprieve_ns(const struct totem *t, uint32_t slot)
 	    || !(is_bypassed || (t->timing.silence_ns >= SEC_NS
 	    && could_have_quorum(t, (struct side) { .without = slot, .only_members = true }))))
 		return 0;
-	return ns_sooner(t->promises->entry[slot].until_ns + rest_ns, t->peer[slot].confirmed_ns
+	return ns_sooner(t->promises->entry[slot].until_ns + rest_ns, t->watch[slot].confirmed_ns
 	    + lease_promise_ns(lease_length_ns(t, slot)) + t->timing.heartbeat_ns);
 }
 
-/* Probes a suspect, or gives it up.  Returns when the next step is due. */
+static bool
+awaits_probe(const struct totem *t, const struct watch *watch)
+{
+	return watch->probes_sent > 0 && t->now_ns < watch->asked_ns + t->timing.probe_ns;
+}
+
+/* Probes a suspect.  Returns when the next step is due. */
 static uint64_t
 suspect_watch(struct totem *t, uint32_t slot)
 {
-	struct peer *peer = &t->peer[slot];
+	const struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 
-	if (peer->probes_sent > 0 && t->now_ns < peer->asked_ns + t->timing.probe_ns)
-		return peer->asked_ns + t->timing.probe_ns;
-	if (peer->probes_sent >= t->timing.probe_count) {
-		if (t->now_ns < reprieve_ns(t, slot))
-			return ns_sooner(reprieve_ns(t, slot), t->now_ns + t->timing.probe_ns);
-		detector_condemn(t, slot, peer->closed_ns != 0 ? TOTEM_CAUSE_PORT_CLOSED
-		    : TOTEM_CAUSE_SILENT);
-		return NEVER;
-	}
-	if (peer->probes_sent++ == 0)
+	if (awaits_probe(t, watch))
+		return watch->asked_ns + t->timing.probe_ns;
+	if (watch->probes_sent >= t->timing.probe_count)
+		return ns_sooner(reprieve_ns(t, slot), t->now_ns + t->timing.probe_ns);
+	if (watch->probes_sent++ == 0)
 		totem_trace(t, TOTEM_TRACE_SUSPECT, peer->node_id, 0, 0, TOTEM_CAUSE_SILENT);
 	detector_ask(t, slot);
 	return t->now_ns + t->timing.probe_ns;
@@ -267,14 +273,16 @@ suspect_watch(struct totem *t, uint32_t slot)
 /* When a closed port excludes this member.  If only its firewall rejects our frames, it misses the
  * token as well, and its probes arrive before that. */
 static uint64_t
-closed_due_ns(const struct totem *t, const struct peer *peer)
+closed_due_ns(const struct totem *t, uint32_t slot)
 {
-	const uint64_t token_ns = circuit_lacks(t->ours, (uint32_t) (peer - t->peer))
-	    ? t->bypass.token_ns : t->stats.token_last_ns;
+	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
+	const uint64_t token_ns = circuit_lacks(t->ours, slot) ? t->bypass.token_ns
+	    : t->stats.token_last_ns;
 
-	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
+	if (t->timing.ignores_closed_port || watch->closed_ns == 0)
 		return NEVER;
-	return ns_later(ns_later(peer->heard_ns, peer->confirmed_ns), token_ns)
+	return ns_later(ns_later(peer->heard_ns, watch->confirmed_ns), token_ns)
 	    + overdue_ns(t) + t->timing.probe_ns + peer->paths.distance.round_trip_ns;
 }
 
@@ -297,30 +305,23 @@ ask_pause_ns(const struct peer *peer, uint64_t usual_ns, bool is_urgent)
 	    ? ns_sooner(usual_ns / 4 + 4 * peer->paths.answers.steady_ns, usual_ns) : usual_ns;
 }
 
-/* A new ring restarts the silence, so a member that answers nothing may be blamed first.  It is not
- * lossy, and may return as soon as it answers. */
-static void
-blamed_condemn(struct totem *t, uint32_t slot)
+/* The member is suspected from `silent_ns` on. */
+static struct exclusion
+member_judge(const struct totem *t, uint32_t slot, uint64_t silent_ns)
 {
-	struct peer *peer = &t->peer[slot];
-	struct answers *answers = &peer->paths.answers;
-	/* Version 0.3.0 knows no other blame. */
-	const bool is_lossy = answers->is_lossy || answers_lack(answers, ANSWERS_KEPT / 2 + 1)
-	    || totem_ring_level(t) < TOTEM_LEVEL_DEADLINE;
+	const struct watch *watch = &t->watch[slot];
+	struct evidence evidence = { .now_ns = t->now_ns, .silence = {
+	    .confirmed_ns = watch->confirmed_ns, .is_port_closed = watch->closed_ns != 0,
+	    .closed_due_ns = closed_due_ns(t, slot), .is_suspected = silent_ns <= t->now_ns,
+	    .timeout_ns = silent_ns - watch->confirmed_ns } };
 
-	if (answers->owed_ns != 0 && t->now_ns >= answers->owed_ns + totem_verdict_ns(&t->timing)) {
-		detector_condemn(t, slot, TOTEM_CAUSE_SILENT);
-		return;
+	if (watch->probes_sent >= t->timing.probe_count && !awaits_probe(t, watch)) {
+		evidence.silence.has_failed_probes = true;
+		evidence.silence.reprieve_ns = reprieve_ns(t, slot);
 	}
-	/* A node that was needed for quorum meanwhile is not punished twice. */
-	if (!quarantine_runs(t, slot))
-		totem_notify(t, is_lossy ? TOTEM_NOTICE_LOSSY : TOTEM_NOTICE_HELD_UP, peer->node_id,
-		    quarantine_begin(t, slot, QUARANTINE_STALL));
-	peer->quarantine_kind = QUARANTINE_STALL;
-	peer->blamed_ns = t->now_ns;
-	if (is_lossy)
-		answers_distrust(answers);
-	detector_condemn(t, slot, is_lossy ? TOTEM_CAUSE_LOSSY : TOTEM_CAUSE_HELD_UP);
+	if (!evidence.silence.is_suspected)
+		stall_evidence_fill(t, slot, &evidence.stall);
+	return exclusion_decide(&evidence);
 }
 
 /* Returns when this member must be looked at again. */
@@ -328,27 +329,26 @@ static uint64_t
 member_watch(struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
+	const struct watch *watch = &t->watch[slot];
+	const uint64_t silent_ns = watch->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->paths.distance.round_trip_ns;
 	const bool is_urgent = lease_is_new(t, slot) || peer->paths.answers.points > 0
-	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
-	const uint64_t withheld_ns = peer->withheld.lease_ns;
-	uint64_t due_ns = peer->asked_ns + ask_pause_ns(peer, paced_ask_ns(t), is_urgent);
+	    || peer->heard_ns > watch->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
+	const uint64_t withheld_ns = watch->withheld.lease_ns;
+	uint64_t due_ns = watch->asked_ns + ask_pause_ns(peer, paced_ask_ns(t), is_urgent);
+	struct exclusion why;
 
 	if (owes_answer(t, peer) || circuit_lacks(t->ours, slot))
 		health_doubt(t, slot);
-	if (closed_due_ns(t, peer) <= t->now_ns) {
-		detector_condemn(t, slot, TOTEM_CAUSE_PORT_CLOSED);
+	why = member_judge(t, slot, silent_ns);
+	if (why.rule != TOTEM_RULE_NONE) {
+		member_exclude(t, slot, &why);
 		return NEVER;
 	}
 	if (silent_ns <= t->now_ns)
 		return suspect_watch(t, slot);
-	if (stall_is_blamed_on(t, slot)) {
-		blamed_condemn(t, slot);
-		return NEVER;
-	}
 	if (withheld_ns != 0 && promise_allowed_ns(t, slot, withheld_ns) == withheld_ns)
-		probe_answer(t, slot, peer->withheld);
+		probe_answer(t, slot, watch->withheld);
 	if (!is_urgent)
 		due_ns = ns_later(due_ns, ns_sooner(peer->lease.renewed_ns + overdue_ns(t),
 		    stalled_ns(t)));
@@ -358,7 +358,7 @@ member_watch(struct totem *t, uint32_t slot)
 		due_ns = ns_sooner(t->now_ns + paced_ask_ns(t) / 4,
 		    lease_short_due_ns(t, slot, paced_ask_ns(t)));
 	}
-	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, peer));
+	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, slot));
 }
 
 /* A node outside the ring that may still have a lease from us is asked to give it back.  In a
@@ -383,9 +383,9 @@ outsider_watch(struct totem *t, uint32_t slot)
 		relay_leave_ask(t, slot);
 	if (!holds && peer->lease.releases == 0 && !is_watched)
 		return NEVER;
-	if (t->peer[slot].asked_ns + pause_ns <= t->now_ns)
+	if (t->watch[slot].asked_ns + pause_ns <= t->now_ns)
 		detector_ask(t, slot);
-	return t->peer[slot].asked_ns + pause_ns;
+	return t->watch[slot].asked_ns + pause_ns;
 }
 
 /* Nodes of version 0.1.0 watch the two members before them, and need their heartbeats. */
@@ -400,12 +400,13 @@ heartbeats_send(struct totem *t)
 	if (due)
 		t->beat_ns = t->now_ns + t->timing.heartbeat_ns;
 	for (size_t i = 1; i <= NEIGHBOURS && i < ring->member_count; i++) {
-		const struct peer *peer = &t->peer[ring->slot[(ring->my_index + i)
-		    % ring->member_count]];
+		const uint32_t slot = ring->slot[(ring->my_index + i) % ring->member_count];
+		const struct peer *peer = &t->peer[slot];
+		const struct watch *watch = &t->watch[slot];
 		struct control control;
 
-		wanted |= !peer->has_leases;
-		if (peer->has_leases || !due || t->state == TOTEM_GATHER)
+		wanted |= !watch->has_leases;
+		if (watch->has_leases || !due || t->state == TOTEM_GATHER)
 			continue;
 		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
 		wire_ring_id_put(&control.body, &t->ours->id);
@@ -477,11 +478,28 @@ detector_refused(struct totem *t, uint32_t slot)
 	t->peer[slot].refused = true;
 	if (!peer_is_member(t, slot)) {
 		gather_evaluate(t);	/* there is no need to wait for this node */
-	} else if (t->peer[slot].closed_ns == 0) {
-		t->peer[slot].closed_ns = t->now_ns;
+	} else if (t->watch[slot].closed_ns == 0) {
+		t->watch[slot].closed_ns = t->now_ns;
 		detector_ask(t, slot);	/* An answer disproves the report. */
 		t->timer[TIMER_WATCH] = t->now_ns;
 	}
+}
+
+/* The new daemon has a clean record. */
+void
+detector_on_restart(struct totem *t, uint32_t slot)
+{
+	struct watch *watch = &t->watch[slot];
+
+	watch->quarantine_until_ns = watch->quarantine_ns = watch->retry_ns = 0;
+	watch->quarantine_kind = QUARANTINE_STALL;
+	watch->receipt = (struct receipt) { .counter = 0 };
+	missing_forget(t, slot);
+	watch->probation = (struct probation) { .has_failed = false };
+	watch->withheld.lease_ns = 0;
+	watch->has_leases = false;
+	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
+	watch->told_until_ns = 0;
 }
 
 void
@@ -491,36 +509,8 @@ detector_clear(struct totem *t, uint32_t slot)
 		standing_set(t, slot, STANDING_GOOD, BY_RETURN);
 	t->peer[slot].given_up = TOTEM_CAUSE_NONE;
 	t->peer[slot].refused = false;
-	t->peer[slot].cleared_ns = t->now_ns;
+	t->watch[slot].cleared_ns = t->now_ns;
 	detector_begin(t, slot);
-}
-
-/* Gives a member up.  That ends the ring that it was in, or shortens the gathering. */
-void
-detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
-{
-	struct peer *peer = &t->peer[slot];
-	bool forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
-	bool member = peer_is_member(t, slot);
-	uint64_t alive_ns = ns_later(peer->heard_ns, peer->confirmed_ns);
-
-	cs_assert(slot != SELF);
-	peer->unanswered_ns = 0;
-	if (peer->given_up != TOTEM_CAUSE_NONE)
-		return;
-	peer->given_up = cause;
-	peer->left_how = cause;
-	peer->left_silent_ns = peer->heard_ns == 0 ? 0 : t->now_ns - alive_ns;
-	totem_trace(t, TOTEM_TRACE_CONDEMN, peer->node_id, 0, 0, cause);
-	if (member && cause != TOTEM_CAUSE_LEFT)
-		totem_notify(t, TOTEM_NOTICE_CONDEMNED, peer->node_id, cause);
-	if (t->state == TOTEM_GATHER)
-		gather_soon(t);
-	else if (forming ? nodebits_has(&t->forming->set, slot)
-	    : member && t->state == TOTEM_OPERATIONAL)
-		gather_begin(t, cause, peer->node_id);
-	if (member && t->state == TOTEM_GATHER)
-		gather_invite(t);
 }
 
 /* Handles a LEAVE.  When the process died, another process sent its last words for it. */
@@ -536,7 +526,9 @@ detector_on_leave(struct totem *t, uint32_t slot, const struct wire_header *head
 	row->counter = header->counter;	/* JOINs from before the LEAVE are void */
 	lease_holder_end(t, slot, t->peer[slot].incarnation);
 	t->peer[slot].ended = true;
-	detector_condemn(t, slot, died ? TOTEM_CAUSE_PORT_CLOSED : TOTEM_CAUSE_LEFT);
+	member_exclude(t, slot, &(struct exclusion) {
+	    .rule = died ? TOTEM_RULE_CRASH : TOTEM_RULE_LEAVE,
+	    .cause = died ? TOTEM_CAUSE_PORT_CLOSED : TOTEM_CAUSE_LEFT });
 }
 
 /* After a pause of this process: we may have missed frames, so nobody is suspected for silence. */
@@ -547,7 +539,7 @@ detector_forgive_all(struct totem *t)
 	missing_forget_all(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		detector_begin(t, slot);
-		t->peer[slot].cleared_ns = t->now_ns;	/* Queued accusations are out of date. */
+		t->watch[slot].cleared_ns = t->now_ns;	/* Queued accusations are out of date. */
 		probation_on_pause(t, slot);
 		if (t->peer[slot].heard_ns != 0)
 			t->peer[slot].heard_ns = t->now_ns;

@@ -10,7 +10,7 @@
  *   M4  Promises to the member end at its deadline.
  *   M5  The quarantine also lasts only while the others could be quorate without the node.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 enum totem_level
 missing_level(const struct totem *t)
@@ -50,25 +50,31 @@ missing_is_recent(const struct totem *t, uint64_t seen_ns)
 bool
 missing_is_pending(const struct totem *t, uint32_t slot)
 {
-	return missing_is_recent(t, t->peer[slot].missing.seen_ns);
+	return missing_is_recent(t, t->watch[slot].missing.seen_ns);
 }
 
 bool
 missing_is_current(const struct totem *t, uint32_t slot)
 {
-	return is_current(t, t->peer[slot].missing.seen_ns);
+	return is_current(t, t->watch[slot].missing.seen_ns);
 }
 
 bool
 missing_is_observed(const struct totem *t, uint32_t slot)
 {
-	return is_current(t, t->peer[slot].missing.observed_ns);
+	return is_current(t, t->watch[slot].missing.observed_ns);
+}
+
+uint64_t
+missing_since_ns(const struct totem *t, uint32_t slot)
+{
+	return missing_is_pending(t, slot) ? t->watch[slot].missing.since_ns : t->now_ns;
 }
 
 void
 missing_forget(struct totem *t, uint32_t slot)
 {
-	t->peer[slot].missing = (struct missing) { .seen_ns = 0 };
+	t->watch[slot].missing = (struct missing) { .seen_ns = 0 };
 }
 
 void
@@ -102,7 +108,7 @@ has_short_timeout(enum missing_kind kind)
 uint64_t
 missing_deadline_ns(const struct totem *t, uint32_t slot)
 {
-	const struct missing *missing = &t->peer[slot].missing;
+	const struct missing *missing = &t->watch[slot].missing;
 
 	if (is_newcomer(t, slot))
 		return missing->earliest_ns;
@@ -114,7 +120,7 @@ missing_deadline_ns(const struct totem *t, uint32_t slot)
 void
 missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
 {
-	struct missing *missing = &t->peer[slot].missing;
+	struct missing *missing = &t->watch[slot].missing;
 
 	cs_assert(evidence->since_ns <= t->now_ns && evidence->kind < MISSING_KIND_COUNT);
 	if (!missing_is_pending(t, slot))
@@ -159,19 +165,23 @@ missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns)
 	return can_do_without(t, faulty, answered_ns);
 }
 
-/* The evidence must be from after the deadline, because the fault may have ended just before. */
-bool
-missing_is_due(const struct totem *t, uint32_t slot)
+struct exclusion
+missing_judge(const struct totem *t, uint32_t slot)
 {
-	uint64_t deadline_ns;
+	const struct missing *missing = &t->watch[slot].missing;
+	struct evidence evidence = { .now_ns = t->now_ns };
 
-	if (!missing_is_current(t, slot) || !missing_concerns(t, slot))
-		return false;
-	deadline_ns = missing_deadline_ns(t, slot);
-	if (t->peer[slot].missing.seen_ns < deadline_ns)
-		return false;
-	/* A ring that lacks quorum must form too, so that an administrator can use it. */
-	return is_newcomer(t, slot) || missing_may_exclude(t, slot, deadline_ns);
+	if (missing_is_current(t, slot) && missing_concerns(t, slot)) {
+		const uint64_t deadline_ns = missing_deadline_ns(t, slot);
+
+		evidence.missing = (struct missing_evidence) { .is_current = true,
+		    .kind = missing->kind, .observer_id = missing->observer_id,
+		    .is_own_report = missing->observer_id == t->peer[slot].node_id,
+		    .since_ns = missing->since_ns, .seen_ns = missing->seen_ns,
+		    .deadline_ns = deadline_ns, .is_newcomer = is_newcomer(t, slot),
+		    .is_dispensable = missing_may_exclude(t, slot, deadline_ns) };
+	}
+	return exclusion_decide(&evidence);
 }
 
 /* --- M1: which node is at fault --- */

@@ -3,7 +3,7 @@
  *
  * Decides which nodes outside the ring are ignored, because they would make it stall (D8).
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 /* A half without quorum needs the other half, and must not choose among its members.  But if
  * accusers from that ring make up our half, they have chosen, and we must agree with them. */
@@ -56,6 +56,7 @@ static bool
 is_still_sick(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
 	const struct answers *answers = &peer->paths.answers;
 
 	if (answers->is_lossy)
@@ -70,7 +71,7 @@ is_still_sick(const struct totem *t, uint32_t slot)
 	if (cause_is_blame(peer->given_up) && answers->trip_ns > QUICK_NS)
 		return true;
 	/* Another member prolongs the stall in which it was given up. */
-	return peer->given_up != TOTEM_CAUSE_NONE && peer->standing == STANDING_SICK
+	return peer->given_up != TOTEM_CAUSE_NONE && watch->standing == STANDING_SICK
 	    && !members_are_at_worst(t, GRADE_PROMPT);
 }
 
@@ -80,7 +81,9 @@ bool
 peer_is_ignored(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const bool is_apart = quarantine_runs(t, slot) && peer->quarantine_kind == QUARANTINE_STALL;
+	const struct watch *watch = &t->watch[slot];
+	const bool is_apart = quarantine_runs(t, slot)
+	    && watch->quarantine_kind == QUARANTINE_STALL;
 	const bool is_blamed = cause_is_blame(peer->given_up);
 	bool is_late;
 
@@ -102,12 +105,13 @@ void
 outsider_on_answer(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
-	const bool may_end = cause_is_blame(peer->given_up) && peer->quarantine_ns == QUARANTINE_NS
+	struct watch *watch = &t->watch[slot];
+	const bool may_end = cause_is_blame(peer->given_up) && watch->quarantine_ns == QUARANTINE_NS
 	    && totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
 
 	cs_assert(!nodebits_has(&t->ours->set, slot));
 	if (may_end && answer_was_prompt(&peer->paths.answers))
-		peer->quarantine_until_ns = ns_sooner(peer->quarantine_until_ns, t->now_ns);
+		watch->quarantine_until_ns = ns_sooner(watch->quarantine_until_ns, t->now_ns);
 	probation_on_answer(t, slot);
 }
 

@@ -4,7 +4,7 @@
  * Keeps a flapping node out until it is stable (D9).  Each failure of a member stalls the ring for
  * the failure timeout, so a node that failed soon after its return must first answer for a while.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 #define LENGTH_MIN_NS	(5 * SEC_NS)
 #define LENGTH_MAX_NS	(20 * SEC_NS)
@@ -31,13 +31,15 @@ length_ns(const struct probation *p, uint64_t failed_ns)
 
 /* The ring goes on without this member. */
 static void
-loss_note(struct totem *t, struct peer *peer)
+loss_note(struct totem *t, uint32_t slot)
 {
-	struct probation *p = &peer->probation;
+	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
+	struct probation *p = &watch->probation;
 	const bool is_silent = peer->left_how == TOTEM_CAUSE_SILENT;
 	const bool has_failed = is_silent || cause_is_blame(peer->left_how)
-	    || peer->standing == STANDING_SICK;
-	const uint64_t failed_ns = ns_sooner(peer->confirmed_ns,
+	    || watch->standing == STANDING_SICK;
+	const uint64_t failed_ns = ns_sooner(watch->confirmed_ns,
 	    is_silent ? NEVER : t->stall.since_ns);
 	const bool has_just_joined = p->has_failed && failed_ns < p->answered_ns + RELAPSE_NS;
 
@@ -54,16 +56,17 @@ probation_on_install(struct totem *t)
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		struct peer *peer = &t->peer[slot];
-		const bool merge_has_failed = peer->standing == STANDING_SICK;
+		struct watch *watch = &t->watch[slot];
+		const bool merge_has_failed = watch->standing == STANDING_SICK;
 
 		if (nodebits_has(&t->ours->set, slot))
-			peer->probation.length_ns = 0;
+			watch->probation.length_ns = 0;
 		else if (peer->ended || !could_go_on)
-			peer->probation = (struct probation) { .has_failed = false };
+			watch->probation = (struct probation) { .has_failed = false };
 		else if (nodebits_has(&old->set, slot))
-			loss_note(t, peer);
-		else if (merge_has_failed && !peer->probation.has_failed)
-			peer->probation = (struct probation) { .has_failed = true };
+			loss_note(t, slot);
+		else if (merge_has_failed && !watch->probation.has_failed)
+			watch->probation = (struct probation) { .has_failed = true };
 	}
 }
 
@@ -83,7 +86,7 @@ has_just_returned(const struct probation *p)
 bool
 probation_needs_probes(const struct totem *t, uint32_t slot)
 {
-	const struct probation *p = &t->peer[slot].probation;
+	const struct probation *p = &t->watch[slot].probation;
 
 	return p->length_ns != 0 || has_just_returned(p);
 }
@@ -91,7 +94,7 @@ probation_needs_probes(const struct totem *t, uint32_t slot)
 void
 probation_on_answer(struct totem *t, uint32_t slot)
 {
-	struct probation *p = &t->peer[slot].probation;
+	struct probation *p = &t->watch[slot].probation;
 	const struct answers *answers = &t->peer[slot].paths.answers;
 	const bool follows_gap = is_in_gap(t, p);
 
@@ -113,7 +116,7 @@ probation_on_answer(struct totem *t, uint32_t slot)
 void
 probation_on_pause(struct totem *t, uint32_t slot)
 {
-	struct probation *p = &t->peer[slot].probation;
+	struct probation *p = &t->watch[slot].probation;
 
 	if (p->answered_ns != 0 && !peer_is_member(t, slot))
 		p->answered_ns = t->now_ns;
@@ -123,7 +126,7 @@ probation_on_pause(struct totem *t, uint32_t slot)
 bool
 probation_runs(const struct totem *t, uint32_t slot)
 {
-	const struct probation *p = &t->peer[slot].probation;
+	const struct probation *p = &t->watch[slot].probation;
 
 	if (p->length_ns == 0)
 		return has_just_returned(p) && is_in_gap(t, p);
@@ -136,9 +139,10 @@ static bool
 may_be_quorate(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
 	const bool has_own_ring = !nodebits_has(&peer->row.ring_members, SELF);
-	const bool is_settled = !is_in_gap(t, &peer->probation)
-	    && peer->probation.answered_ns >= peer->probation.stable_ns + OUTSIDE_NS;
+	const bool is_settled = !is_in_gap(t, &watch->probation)
+	    && watch->probation.answered_ns >= watch->probation.stable_ns + OUTSIDE_NS;
 
 	return has_own_ring && is_settled && peer->weight >= WEIGHT_QUORATE;
 }
@@ -198,7 +202,7 @@ totem_probation_end(struct totem *t, uint64_t now_ns)
 	bool is_awaited = false;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		struct probation *p = &t->peer[slot].probation;
+		struct probation *p = &t->watch[slot].probation;
 
 		if (probation_keeps_out(t, slot) && !is_in_gap(t, p)) {
 			p->length_ns = 0;

@@ -4,7 +4,7 @@
  * Keeps a node outside for a while after it has harmed the ring, because it would do so again at
  * once.  Each further time costs the other members as much as the first, so the time doubles.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 #define QUARANTINE_MAX_NS	(160 * SEC_NS)
 #define QUARANTINE_FORGET_NS	(60 * SEC_NS)	/* without a fault, until it is short again */
@@ -12,38 +12,38 @@
 bool
 quarantine_runs(const struct totem *t, uint32_t slot)
 {
-	return t->now_ns < t->peer[slot].quarantine_until_ns;
+	return t->now_ns < t->watch[slot].quarantine_until_ns;
 }
 
 bool
 quarantine_was_recent(const struct totem *t, uint32_t slot)
 {
-	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
 
-	return peer->quarantine_ns != 0
-	    && t->now_ns <= peer->quarantine_until_ns + QUARANTINE_FORGET_NS;
+	return watch->quarantine_ns != 0
+	    && t->now_ns <= watch->quarantine_until_ns + QUARANTINE_FORGET_NS;
 }
 
 uint64_t
 quarantine_begin(struct totem *t, uint32_t slot, enum quarantine_kind kind)
 {
-	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 
-	peer->quarantine_ns = quarantine_was_recent(t, slot)
-	    ? ns_sooner(2 * peer->quarantine_ns, QUARANTINE_MAX_NS) : QUARANTINE_NS;
-	peer->quarantine_until_ns = t->now_ns + peer->quarantine_ns;
-	peer->quarantine_kind = kind;
-	return peer->quarantine_ns;
+	watch->quarantine_ns = quarantine_was_recent(t, slot)
+	    ? ns_sooner(2 * watch->quarantine_ns, QUARANTINE_MAX_NS) : QUARANTINE_NS;
+	watch->quarantine_until_ns = t->now_ns + watch->quarantine_ns;
+	watch->quarantine_kind = kind;
+	return watch->quarantine_ns;
 }
 
 /* The node has returned early because quorum needed it, and stays when it is no longer needed. */
 void
 quarantine_on_return(struct totem *t, uint32_t slot)
 {
-	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 
-	if (peer->quarantine_kind == QUARANTINE_MISSING)
-		peer->quarantine_until_ns = ns_sooner(peer->quarantine_until_ns, t->now_ns);
+	if (watch->quarantine_kind == QUARANTINE_MISSING)
+		watch->quarantine_until_ns = ns_sooner(watch->quarantine_until_ns, t->now_ns);
 }
 
 /* M5.  A node that has never answered a probe cannot help to regain quorum. */
@@ -58,12 +58,12 @@ quarantine_is_affordable(const struct totem *t, uint32_t slot)
 bool
 quarantine_keeps_out(const struct totem *t, uint32_t slot)
 {
-	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
 
-	if (t->now_ns < peer->retry_ns)
+	if (t->now_ns < watch->retry_ns)
 		return true;
-	if (peer->quarantine_kind != QUARANTINE_MISSING)
-		return peer->quarantine_kind == QUARANTINE_STRICT && quarantine_runs(t, slot);
+	if (watch->quarantine_kind != QUARANTINE_MISSING)
+		return watch->quarantine_kind == QUARANTINE_STRICT && quarantine_runs(t, slot);
 	/* If the node could return before a ring has formed, two faulty nodes could take turns. */
 	if (!quarantine_runs(t, slot) && !nodebits_has(&t->gather.accused, slot))
 		return false;

@@ -7,7 +7,7 @@
  * has the type and the size of a probe, so it passes each filter that lets a member answer probes.
  * The rounds use the two types in turn, because a filter may pass only one of them.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 #define ROUNDS_MIN	2u	/* one of each type */
 
@@ -33,12 +33,13 @@ findings_fill(const struct totem *t, struct wire_receipt *receipt)
 	for (uint32_t i = 0; i < receipt->finding_count; i++) {
 		const uint32_t at = (t->receipts.rounds * WIRE_FINDINGS_MAX + i) % count;
 		const struct peer *peer = &t->peer[observed[at]];
-		const uint64_t earliest_ns = peer->missing.earliest_ns;
+		const struct watch *watch = &t->watch[observed[at]];
+		const uint64_t earliest_ns = watch->missing.earliest_ns;
 
 		receipt->finding[i] = (struct wire_finding) { .node_id = peer->node_id,
-		    .kind = (uint8_t) peer->missing.kind,
-		    .age_ms = ms_between(peer->missing.since_ns, t->now_ns),
-		    .wait_ms = earliest_ns <= peer->missing.seen_ns ? 0
+		    .kind = (uint8_t) watch->missing.kind,
+		    .age_ms = ms_between(watch->missing.since_ns, t->now_ns),
+		    .wait_ms = earliest_ns <= watch->missing.seen_ns ? 0
 		    : ms_between(t->now_ns, earliest_ns) + 1 };
 	}
 }
@@ -48,7 +49,7 @@ receipt_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_re
 {
 	struct control control = send_begin(t, type, WIRE_PROBE_WISH_BYTES);
 
-	receipt.token_counter = t->peer[slot].receipt.received_counter;
+	receipt.token_counter = t->watch[slot].receipt.received_counter;
 	if (totem_is_running(t)) {
 		receipt.ring_nonce = t->current->id.nonce;
 		receipt.aru = t->current->store.aru;
@@ -83,7 +84,7 @@ frame_judge(struct totem *t)
 	uint64_t wait_ns = stuck->earliest_ns - stuck->since_ns;
 
 	for (size_t i = 0; i < ring->member_count; i++) {
-		const struct receipt *receipt = &t->peer[ring->slot[i]].receipt;
+		const struct receipt *receipt = &t->watch[ring->slot[i]].receipt;
 		const bool has_frame = receipt->ring_nonce == ring->id.nonce
 		    && seq_lt(stuck->aru, receipt->aru);
 
@@ -104,14 +105,14 @@ frame_judge(struct totem *t)
 static bool
 has_our_token(const struct totem *t, uint32_t slot)
 {
-	return t->peer[slot].receipt.confirmed_counter >= t->order.retransmit.counter;
+	return t->watch[slot].receipt.confirmed_counter >= t->order.retransmit.counter;
 }
 
 /* The member has answered queries that followed copies of our token, and has none of the copies. */
 static bool
 lacks_our_token(const struct totem *t, uint32_t slot, uint32_t denials)
 {
-	const struct receipt *receipt = &t->peer[slot].receipt;
+	const struct receipt *receipt = &t->watch[slot].receipt;
 
 	return !has_our_token(t, slot) && receipt->denied_counter == t->order.retransmit.counter
 	    && receipt->denials >= denials;
@@ -158,7 +159,7 @@ token_judge(struct totem *t)
 			return;
 		nodebits_add(&lacking, ring->slot[i]);
 	}
-	if (t->now_ns <= t->peer[successor(t)].receipt.denied_ns + 2 * paced_ask_ns(t))
+	if (t->now_ns <= t->watch[successor(t)].receipt.denied_ns + 2 * paced_ask_ns(t))
 		missing_observe(t, MISSING_TOKEN, lacking, ring->set, t->now_ns);
 }
 
@@ -226,11 +227,11 @@ static bool
 is_believed(const struct totem *t, uint32_t from, uint32_t slot)
 {
 	const bool reports_own_side = missing_is_current(t, from)
-	    && t->peer[from].missing.observer_id == t->peer[from].node_id;
+	    && t->watch[from].missing.observer_id == t->peer[from].node_id;
 
-	if (!missing_concerns(t, from) || t->now_ns < t->peer[slot].cleared_ns + QUICK_NS / 4)
+	if (!missing_concerns(t, from) || t->now_ns < t->watch[slot].cleared_ns + QUICK_NS / 4)
 		return false;
-	if (missing_is_recent(t, t->peer[from].receipt.reported_us_ns))
+	if (missing_is_recent(t, t->watch[from].receipt.reported_us_ns))
 		return false;
 	if (slot == from)
 		return true;
@@ -250,7 +251,7 @@ finding_take(struct totem *t, uint32_t from, const struct wire_finding *finding)
 	    .since_ns = t->now_ns - ns_sooner(t->now_ns, finding->age_ms * MS_NS),
 	    .earliest_ns = t->now_ns + finding->wait_ms * MS_NS,
 	    .observer_id = t->peer[from].node_id });
-	if (missing_is_due(t, slot))
+	if (missing_judge(t, slot).rule != TOTEM_RULE_NONE)
 		t->timer[TIMER_WATCH] = t->now_ns;
 }
 
@@ -267,7 +268,7 @@ denial_count(struct totem *t, struct receipt *receipt, uint64_t counter)
 enum totem_drop
 receipt_take(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
-	struct receipt *known = &t->peer[slot].receipt;
+	struct receipt *known = &t->watch[slot].receipt;
 	struct wire_receipt receipt;
 
 	if (!wire_receipt_get(header->body, header->len, &receipt))

@@ -4,7 +4,7 @@
  * Grades the peers by their answers, and finds whether this node and its sound peers could have
  * quorum without another node (D7 of stall.c).  A sick node has no sound peers, so it never acts.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 #define SLOW_ROTATION_NS (1500 * MS_NS)
 #define LOSS_KEPT_NS	(3 * SEC_NS)	/* A slow member needs this to clear its record. */
@@ -84,28 +84,35 @@ members_are_at_worst(const struct totem *t, enum grade grade)
 /* D5.  All members must go on without the same nodes.  So the verdict of one is enough for the
  * others of that gathering, if they have found that node sick too.  A sick node finds all others
  * sick, so its verdict does not count. */
-bool
-peer_is_accused(const struct totem *t, uint32_t slot)
+uint32_t
+peer_accuser_id(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
 	const struct answers *answers = &peer->paths.answers;
-	const bool is_marked = peer->standing != STANDING_GOOD || answers->steady_ns > QUICK_NS;
-	const bool has_served = peer->quarantine_until_ns > t->stall.since_ns
-	    && peer->quarantine_until_ns <= t->now_ns;
+	const bool is_marked = watch->standing != STANDING_GOOD || answers->steady_ns > QUICK_NS;
+	const bool has_served = watch->quarantine_until_ns > t->stall.since_ns
+	    && watch->quarantine_until_ns <= t->now_ns;
 
 	if (t->state != TOTEM_GATHER || !(is_marked || answers_are_scarce(answers)))
-		return false;
+		return 0;
 	/* It has served its time here, and the accuser's quarantine only ends later. */
 	if (has_served && peer_grade(t, slot) == GRADE_PROMPT)
-		return false;
+		return 0;
 	for (uint32_t i = 1; i < t->peer_count; i++) {
-		const bool is_believed = t->peer[i].standing != STANDING_SICK
+		const bool is_believed = t->watch[i].standing != STANDING_SICK
 		    && peer_row_fresh(t, i);
 
 		if (is_believed && nodebits_has(&t->peer[i].row.blamed, slot))
-			return true;
+			return t->peer[i].node_id;
 	}
-	return false;
+	return 0;
+}
+
+bool
+peer_is_accused(const struct totem *t, uint32_t slot)
+{
+	return peer_accuser_id(t, slot) != 0;
 }
 
 /* --- sides --- */
@@ -125,7 +132,7 @@ static bool
 rejects_verdict(const struct totem *t, uint32_t slot, uint32_t accused)
 {
 	const struct row *row = &t->peer[slot].row;
-	const uint64_t due_ns = t->peer[accused].blamed_ns + t->timing.silence_ns / 2
+	const uint64_t due_ns = t->watch[accused].blamed_ns + t->timing.silence_ns / 2
 	    + t->peer[slot].paths.answers.steady_ns;
 
 	if (!cause_is_blame(t->peer[accused].given_up) || t->state != TOTEM_GATHER)
@@ -235,6 +242,36 @@ may_act(const struct totem *t, struct side side)
 {
 	side.only_better = true;
 	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && could_have_quorum(t, side);
+}
+
+/* A later time can only take peers from the side, so a binary search finds the latest one. */
+struct quorum_evidence
+side_evidence(const struct totem *t, struct side side)
+{
+	uint64_t sound_ns[TOTEM_NODES_MAX];
+	size_t count = 0, low = 0, high;
+
+	side.since_ns = 0;
+	if (!may_act(t, side))
+		return (struct quorum_evidence) { .is_possible = false };
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		size_t at = count++;
+
+		for (; at > 0 && sound_ns[at - 1] > peer_sound_ns(t, slot); at--)
+			sound_ns[at] = sound_ns[at - 1];
+		sound_ns[at] = peer_sound_ns(t, slot);
+	}
+	sound_ns[count] = NEVER;	/* The votes of this node may be enough. */
+	for (high = count; low < high;) {
+		const size_t middle = (low + high + 1) / 2;
+
+		side.since_ns = sound_ns[middle];
+		if (may_act(t, side))
+			low = middle;
+		else
+			high = middle - 1;
+	}
+	return (struct quorum_evidence) { .is_possible = true, .answered_ns = sound_ns[low] };
 }
 
 void

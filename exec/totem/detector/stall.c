@@ -11,9 +11,8 @@
  *   D6  The stalls of a lasting loss add up.
  *   D7  A node acts only if it and its sound peers could have quorum without that member.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
-#define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
 #define IDLE_NS		SEC_NS
 #define RECOVERED_NS	(1500 * MS_NS)
 #define CHANGE_NS	(10 * QUICK_NS)	/* for a new ring with a slightly slow member */
@@ -31,10 +30,10 @@ side_without(uint32_t slot)
 void
 standing_set(struct totem *t, uint32_t slot, enum standing standing, enum standing_reason reason)
 {
-	if (standing != t->peer[slot].standing)
+	if (standing != t->watch[slot].standing)
 		totem_trace(t, TOTEM_TRACE_STANDING, t->peer[slot].node_id, standing,
 		    peer_grade(t, slot), reason);
-	t->peer[slot].standing = standing;
+	t->watch[slot].standing = standing;
 }
 
 /* Beside a lossy or slow member, one node may see the stall end while it goes on for another. */
@@ -52,8 +51,8 @@ marks_clear(struct totem *t, enum standing_reason reason)
 	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++) {
 		standing_set(t, slot, STANDING_GOOD, reason);
 		if (is_believed_well(t, slot))
-			t->peer[slot].told_until_ns = 0;
-		is_told |= t->now_ns < t->peer[slot].told_until_ns;
+			t->watch[slot].told_until_ns = 0;
+		is_told |= t->now_ns < t->watch[slot].told_until_ns;
 	}
 	t->stall.has_marks = is_told;
 	t->stall.limits &= is_told;
@@ -103,7 +102,7 @@ standing_raise(struct totem *t, uint32_t slot, enum standing best, enum standing
 
 	if (grade > GRADE_SLOW || !peer_is_member(t, slot))
 		return;
-	if (standing < t->peer[slot].standing)
+	if (standing < t->watch[slot].standing)
 		standing_set(t, slot, standing, reason);
 }
 
@@ -129,10 +128,12 @@ has_slow_member(const struct totem *t, uint32_t other_than)
 }
 
 static bool
-has_just_ended_long_outage(const struct totem *t, const struct peer *peer)
+has_just_ended_long_outage(const struct totem *t, uint32_t slot)
 {
-	return peer->standing == STANDING_SICK && t->now_ns < peer->silent_ns + RECOVERED_NS
-	    && peer->silent_ns >= peer->sick_ns + slow_rotation_ns(t);
+	const struct watch *watch = &t->watch[slot];
+
+	return watch->standing == STANDING_SICK && t->now_ns < watch->silent_ns + RECOVERED_NS
+	    && watch->silent_ns >= watch->sick_ns + slow_rotation_ns(t);
 }
 
 /* D1.  Beside a slow member, a short gap between long outages has room for only a few rotations. */
@@ -142,7 +143,7 @@ awaits_recovery(const struct totem *t)
 	if (!t->stall.has_marks || !t->stall.allows_probation)
 		return false;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		if (!peer_is_member(t, slot) || !has_just_ended_long_outage(t, &t->peer[slot]))
+		if (!peer_is_member(t, slot) || !has_just_ended_long_outage(t, slot))
 			continue;
 		if (has_slow_member(t, slot) && could_have_quorum(t, side_without(slot)))
 			return totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
@@ -174,7 +175,7 @@ stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idl
 		for (uint32_t slot = 1; slot < t->peer_count && serves; slot++) {
 			standing_raise(t, slot, STANDING_GOOD, BY_ROTATION);
 			if (is_believed_well(t, slot))
-				t->peer[slot].told_until_ns = 0;
+				t->watch[slot].told_until_ns = 0;
 		}
 		return;
 	}
@@ -217,17 +218,18 @@ standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 {
 	const bool is_guest = t->ours->member_count > 1 && !nodebits_has(&t->ours->set, slot);
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	const uint64_t from_ns = ns_later(peer_sound_ns(t, slot), t->now_ns - ns_sooner(t->now_ns,
 	    probing_ns(t)));
 	/* A mild loss crosses the limit by chance, and long after it began. */
 	const bool has_long_lost = peer_grade(t, slot) == GRADE_SHAKY
 	    && peer->paths.answers.steady_ns < QUICK_NS;
 
-	if (standing <= peer->standing)
+	if (standing <= watch->standing)
 		return;
 	/* A node that is about to join our ring has no membership to lose. */
-	if (peer->standing == STANDING_GOOD)
-		peer->sick_ns = ns_later(t->stall.cleared_ns, is_guest ? 0 : from_ns);
+	if (watch->standing == STANDING_GOOD)
+		watch->sick_ns = ns_later(t->stall.cleared_ns, is_guest ? 0 : from_ns);
 	if (standing == STANDING_SICK && !has_long_lost)
 		t->stall.marked_ns = ns_later(t->stall.marked_ns, from_ns);
 	standing_set(t, slot, standing, BY_ANSWERS);
@@ -239,13 +241,13 @@ standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 static bool
 has_recovered(const struct totem *t, uint32_t slot)
 {
-	const struct peer *peer = &t->peer[slot];
-	const bool has_relapsed = peer->standing == STANDING_SICK
-	    && peer->recovered_ns > peer->sick_ns + RECOVERED_NS
-	    && peer->degraded_ns > peer->recovered_ns;
+	const struct watch *watch = &t->watch[slot];
+	const bool has_relapsed = watch->standing == STANDING_SICK
+	    && watch->recovered_ns > watch->sick_ns + RECOVERED_NS
+	    && watch->degraded_ns > watch->recovered_ns;
 
 	return peer_grade(t, slot) == GRADE_PROMPT && !has_relapsed
-	    && t->now_ns >= peer->degraded_ns + RECOVERED_NS;
+	    && t->now_ns >= watch->degraded_ns + RECOVERED_NS;
 }
 
 /* D7.  An outage of this node explains missing answers, but not late ones.  So the suspicion of one
@@ -254,23 +256,25 @@ static void
 slow_clock_keep(struct totem *t, uint32_t slot, bool is_overloaded)
 {
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	const bool is_slow = nodebits_has(&t->ours->set, slot) && peer_grade(t, slot) == GRADE_SLOW;
 
 	if (!is_slow || is_overloaded) {
-		peer->late_ns = 0;
+		watch->late_ns = 0;
 		return;
 	}
-	if (peer->late_ns < t->stall.since_ns)
-		peer->late_ns = t->now_ns - ns_sooner(peer->paths.answers.steady_ns,
+	if (watch->late_ns < t->stall.since_ns)
+		watch->late_ns = t->now_ns - ns_sooner(peer->paths.answers.steady_ns,
 		    t->now_ns - t->stall.since_ns);
-	if (peer->late_ns < t->stall.isolated_ns && peer->standing != STANDING_GOOD)
-		peer->sick_ns = ns_sooner(peer->sick_ns, peer->late_ns);
+	if (watch->late_ns < t->stall.isolated_ns && watch->standing != STANDING_GOOD)
+		watch->sick_ns = ns_sooner(watch->sick_ns, watch->late_ns);
 }
 
 static void
 peer_look(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
+	struct watch *watch = &t->watch[slot];
 	const enum grade grade = peer_grade(t, slot);
 	const uint64_t trip_ns = grade >= GRADE_SILENT ? peer->paths.answers.steady_ns : 0;
 
@@ -280,14 +284,14 @@ peer_look(struct totem *t, uint32_t slot)
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return;
 	if (grade != GRADE_PROMPT)
-		peer->degraded_ns = t->now_ns;
+		watch->degraded_ns = t->now_ns;
 	else if (has_recovered(t, slot))
-		peer->recovered_ns = t->now_ns;
-	if (grade >= GRADE_SILENT && peer->standing == STANDING_SICK)
+		watch->recovered_ns = t->now_ns;
+	if (grade >= GRADE_SILENT && watch->standing == STANDING_SICK)
 		t->stall.blocked_ns = t->now_ns;
 	/* D6.  A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
-		t->stall.excused_ns = peer->silent_ns = t->now_ns;
+		t->stall.excused_ns = watch->silent_ns = t->now_ns;
 	/* D2.  The member seemed silent only because its first late answers were on their way. */
 	if (answers_delay_is_new(&peer->paths.answers))
 		standing_raise(t, slot, STANDING_SLOW, BY_NEW_DELAY);
@@ -313,9 +317,9 @@ stall_span_ns(const struct totem *t)
 uint64_t
 stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 {
-	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
 
-	return (peer->standing == STANDING_GOOD ? t->stall.cleared_ns : peer->sick_ns)
+	return (watch->standing == STANDING_GOOD ? t->stall.cleared_ns : watch->sick_ns)
 	    + ns_later(SLOW_LIMIT_NS, ns_later(stall_span_ns(t), t->timing.silence_ns / 2 * 3));
 }
 
@@ -327,7 +331,7 @@ sick_deadline_ns(const struct totem *t, uint32_t slot)
 	const struct answers *answers = &t->peer[slot].paths.answers;
 	const uint64_t shared_ns = t->stall.marked_ns + stall_span_ns(t);
 	/* After a pause, the token overtakes the answers that would have cleared the mark (D2). */
-	const bool has_only_paused = t->stall.served_ns > t->peer[slot].sick_ns + FELT_NS
+	const bool has_only_paused = t->stall.served_ns > t->watch[slot].sick_ns + FELT_NS
 	    && answers->gap_ns < t->stall.since_ns;
 	const uint64_t gap_end_ns = t->stall.served_ns + (has_only_paused ? RECOVERED_NS : 0);
 	/* A repeated token may still reach a member that answers too rarely to be found lossy. */
@@ -339,9 +343,12 @@ sick_deadline_ns(const struct totem *t, uint32_t slot)
 }
 
 static bool
-is_slightly_slow(const struct peer *peer)
+is_slightly_slow(const struct totem *t, uint32_t slot)
 {
-	return peer->standing == STANDING_SLOW && peer->paths.answers.peak_ns < QUICK_NS;
+	const struct peer *peer = &t->peer[slot];
+	const struct watch *watch = &t->watch[slot];
+
+	return watch->standing == STANDING_SLOW && peer->paths.answers.peak_ns < QUICK_NS;
 }
 
 static uint64_t
@@ -350,17 +357,17 @@ deadline_ns(const struct totem *t, uint32_t slot)
 	const bool is_open = t->state == TOTEM_OPERATIONAL && t->app_open;
 	const bool runs = t->stall.runs && t->now_ns < t->stall.rotated_ns + slow_rotation_ns(t);
 
-	if (t->peer[slot].standing == STANDING_GOOD)
+	if (t->watch[slot].standing == STANDING_GOOD)
 		return NEVER;
 	if (peer_grade(t, slot) != GRADE_SLOW)
-		return t->peer[slot].standing == STANDING_SICK ? sick_deadline_ns(t, slot) : NEVER;
+		return t->watch[slot].standing == STANDING_SICK ? sick_deadline_ns(t, slot) : NEVER;
 	/* D3.  The programs are served again.  Other members may have seen the stall end already,
 	 * and their new promises would outlast a verdict. */
 	if (is_open && runs)
 		return NEVER;
 	/* D3.  A member that is only slightly slow does not pay for the stall of a worse one. */
 	return ns_later(stall_slow_deadline_ns(t, slot),
-	    is_slightly_slow(&t->peer[slot]) ? t->stall.blocked_ns + CHANGE_NS : 0);
+	    is_slightly_slow(t, slot) ? t->stall.blocked_ns + CHANGE_NS : 0);
 }
 
 void
@@ -430,7 +437,7 @@ stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe)
 static uint64_t
 told_deadline_ns(const struct totem *t, uint32_t slot)
 {
-	return t->now_ns < t->peer[slot].told_until_ns ? t->peer[slot].told_ns : NEVER;
+	return t->now_ns < t->watch[slot].told_until_ns ? t->watch[slot].told_ns : NEVER;
 }
 
 /* D3.  A sick node finds all others sick, so only a prompt peer in good standing is believed. */
@@ -442,18 +449,18 @@ stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe)
 
 	if (slot == NO_SLOT || slot == SELF)
 		return;
-	if (peer_grade(t, from) != GRADE_PROMPT || t->peer[from].standing != STANDING_GOOD)
+	if (peer_grade(t, from) != GRADE_PROMPT || t->watch[from].standing != STANDING_GOOD)
 		return;
 	/* The ring has just run with that member, and the sender is about to see that too. */
 	if (is_believed_well(t, slot) && t->now_ns < t->stall.since_ns + QUICK_NS)
 		return;
 	/* The earliest deadline counts, and only its teller can put it off. */
-	if (from != t->peer[slot].teller && told_ns > told_deadline_ns(t, slot))
+	if (from != t->watch[slot].teller && told_ns > told_deadline_ns(t, slot))
 		return;
-	t->peer[slot].teller = from;
+	t->watch[slot].teller = from;
 	t->stall.has_marks = true;
-	t->peer[slot].told_ns = told_ns;
-	t->peer[slot].told_until_ns = t->now_ns + probing_ns(t);
+	t->watch[slot].told_ns = told_ns;
+	t->watch[slot].told_until_ns = t->now_ns + probing_ns(t);
 }
 
 uint64_t
@@ -487,65 +494,45 @@ stall_keeps_token(struct totem *t)
 	return t->stall.blocks && t->current->level < TOTEM_LEVEL_DEADLINE;
 }
 
-/* --- D5 and D6: the verdict --- */
+/* --- D5 and D6: the evidence for exclusion.c --- */
 
-/* D5.  Whether it is too early to hold this grade against the member. */
-static bool
-has_grace(const struct totem *t, const struct peer *peer, enum grade grade)
-{
-	const bool is_silent = grade == GRADE_SILENT;
-	/* The next ring would wait for a full promise, and an outage may end before that does. */
-	const uint64_t grace_ns = ns_sooner(is_silent ? NEVER : FELT_NS, t->timing.silence_ns);
-	/* This node has paused for a moment, and must ask before it finds an answer overdue. */
-	const bool is_unasked = is_silent && t->now_ns >= peer->asked_ns + probing_ns(t) / 2;
-
-	return is_unasked || t->now_ns < peer->recovered_ns + grace_ns;
-}
-
-/* Our side must answer after the time is up, because this node may have been cut off just then. */
-bool
-stall_is_blamed_on(const struct totem *t, uint32_t slot)
+void
+stall_evidence_fill(const struct totem *t, uint32_t slot, struct stall_evidence *e)
 {
 	const struct peer *peer = &t->peer[slot];
-	const uint64_t cost_ns = peer->paths.answers.cost_ns + charge_ns(t);
-	const bool pays_again = peer->paths.answers.cost_ns > 0 && charge_ns(t) > 0;
+	const struct watch *watch = &t->watch[slot];
+	const struct answers *answers = &peer->paths.answers;
 	const bool is_forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
-	const bool is_left_out = is_forming && !nodebits_has(&t->forming->set, slot);
-	struct side side = side_without(slot);
-	enum grade grade;
 
-	/* A member that returns from a silence needs a moment to answer. */
-	if (t->now_ns < peer->cleared_ns + QUICK_NS)
-		return false;
-	if (peer_is_accused(t, slot))
-		return may_act(t, side);
-	/* The next ring lacks it already, so a quarantine would only delay its return. */
-	if (is_left_out && peer->left_how == TOTEM_CAUSE_SILENT)
-		return false;
-	if (t->now_ns < t->stall.since_ns + FELT_NS)
-		return false;
-	/* A node that is about to join a ring does not judge its members. */
-	if (!nodebits_has(&t->ours->set, slot) && peer_has_stronger_ring(t, slot))
-		return false;
-	grade = peer_grade(t, slot);
-	if (grade == GRADE_PROMPT || has_grace(t, peer, grade))
-		return false;
-	side.since_ns = deadline_ns(t, slot);
-	/* D5.  The next ring would wait for our promise, while this one still delivers slowly. */
-	if (grade == GRADE_SLOW)
-		side.since_ns = ns_later(side.since_ns, peer->lease.given_ns);
-	else
-		side.since_ns = ns_sooner(side.since_ns, told_deadline_ns(t, slot));
-	if (grade == GRADE_SILENT)
-		side.since_ns = ns_later(side.since_ns, peer_due_ns(t, slot));
-	/* D5.  The deadline has come, and the member is still not prompt. */
-	if (t->now_ns >= side.since_ns)
-		return may_act(t, side);
-	/* D6.  Before the deadline, only a member that has paid for earlier stalls is given up. */
-	if (!pays_again || cost_ns < stall_span_ns(t))
-		return false;
-	return may_act(t, (struct side) { .without = slot, .since_ns = t->now_ns
-	    - ns_sooner(cost_ns - stall_span_ns(t), charge_ns(t) - FELT_NS) });
+	e->since_ns = t->stall.since_ns;
+	e->grade = peer_grade(t, slot);
+	e->accuser_id = peer_accuser_id(t, slot);
+	/* A healthy ring comes here with each token, and no rule would use the rest. */
+	if (e->accuser_id == 0 && (e->grade == GRADE_PROMPT || t->now_ns < e->since_ns + FELT_NS))
+		return;
+	e->cleared_ns = watch->cleared_ns;
+	e->recovered_ns = watch->recovered_ns;
+	e->is_left_out = is_forming && !nodebits_has(&t->forming->set, slot)
+	    && peer->left_how == TOTEM_CAUSE_SILENT;
+	e->has_stronger_ring = !nodebits_has(&t->ours->set, slot)
+	    && peer_has_stronger_ring(t, slot);
+	e->is_unasked = t->now_ns >= watch->asked_ns + probing_ns(t) / 2;
+	/* Version 0.3.0 knows no other blame. */
+	e->is_lossy = answers->is_lossy || answers_lack(answers, ANSWERS_KEPT / 2 + 1)
+	    || totem_ring_level(t) < TOTEM_LEVEL_DEADLINE;
+	e->owed_ns = answers->owed_ns;
+	e->deadline_ns = deadline_ns(t, slot);
+	e->told_ns = told_deadline_ns(t, slot);
+	e->promised_ns = peer->lease.given_ns;
+	e->answer_due_ns = peer_due_ns(t, slot);
+	e->paid_ns = answers->cost_ns;
+	e->charge_ns = charge_ns(t);
+	e->span_ns = stall_span_ns(t);
+	e->timeout_ns = t->timing.silence_ns;
+	e->verdict_ns = totem_verdict_ns(&t->timing);
+	e->half = side_evidence(t, side_without(slot));
+	if (e->paid_ns > 0)
+		e->majority = side_evidence(t, (struct side) { .without = slot });
 }
 
 /* D5 also applies to a node that holds up a gathering although it is no member yet. */

@@ -9,7 +9,7 @@
  * but recovery cuts old frames to any size.  So a frame that is too large leads to a new ring with
  * the same members.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 /* The shortest wait for a frame is two periods.  A period has at least HALF_NS and half of the
  * setting fail_recv_rotations.  On a slow ring HALF_SLOW_NS and HALF_SLOW_COUNT are enough. */
@@ -109,7 +109,9 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 
 	cs_assert(totem_is_running(t));
 	if (is_recovery_too_long(t)) {
-		verdict_give(t, peer_slot(t, t->recovery.laggard), TOTEM_CAUSE_FAILED_TO_RECEIVE);
+		member_exclude(t, peer_slot(t, t->recovery.laggard), &(struct exclusion) {
+		    .rule = TOTEM_RULE_BACKLOG, .cause = TOTEM_CAUSE_FAILED_TO_RECEIVE,
+		    .lasted_ns = t->now_ns - t->stall.since_ns });
 		return;
 	}
 	if (!is_at_the_same_place(stuck, ring, token)) {

@@ -13,20 +13,15 @@
  *     then leaves the ring, because otherwise it would exclude one member after the other.  In a
  *     ring of two it accuses the other one.
  */
-#include "exec/totem/internal.h"
+#include "exec/totem/detector/private.h"
 
 #define HALVES_OWN	3u
 
 static void
-accuse(struct totem *t, uint32_t slot)
+accuse(struct totem *t, uint32_t slot, struct exclusion why)
 {
-	nodebits_add(&t->gather.accused, slot);
-	totem_notify(t, TOTEM_NOTICE_FAILED_TO_RECEIVE, t->peer[slot].node_id,
-	    quarantine_begin(t, slot, QUARANTINE_STRICT));
-	detector_condemn(t, slot, TOTEM_CAUSE_FAILED_TO_RECEIVE);
-	/* detector_condemn() does not gather when the node was declared failed before. */
-	if (t->state != TOTEM_GATHER)
-		gather_begin(t, TOTEM_CAUSE_FAILED_TO_RECEIVE, t->peer[slot].node_id);
+	why.penalty = PENALTY_STRICT;
+	member_exclude(t, slot, &why);
 }
 
 /* This node ignores the other members for a while, and continues alone. */
@@ -60,7 +55,9 @@ stuck_mixed_judge(struct totem *t, const struct ring *ring, uint32_t owner)
 	if (is_own && ring->member_count > 2)
 		withdraw(t, ring);
 	else
-		accuse(t, owner);
+		accuse(t, owner, (struct exclusion) { .rule = TOTEM_RULE_MISSING_DATA,
+		    .cause = TOTEM_CAUSE_FAILED_TO_RECEIVE,
+		    .lasted_ns = t->now_ns - stuck->since_ns });
 	cs_assert(t->state == TOTEM_GATHER);
 }
 
@@ -77,7 +74,8 @@ stuck_mixed_adopt(struct totem *t, uint32_t from)
 			continue;
 		if (!t->order.stuck.lacks) {
 			if (!nodebits_has(&t->gather.accused, slot))
-				accuse(t, slot);
+				accuse(t, slot, exclusion_adopt(t->peer[from].node_id,
+				    TOTEM_CAUSE_FAILED_TO_RECEIVE));
 		} else if (!quarantine_runs(t, from)) {
 			totem_notify(t, TOTEM_NOTICE_PARTED, t->peer[from].node_id,
 			    quarantine_begin(t, from, QUARANTINE_STRICT));

@@ -77,10 +77,18 @@ shows_life(const struct totem *t, uint32_t slot)
 	    || !nodebits_has(&t->ours->set, slot));
 }
 
+static void
+verdict_adopt(struct totem *t, uint32_t slot, uint32_t from, enum totem_cause cause)
+{
+	const struct exclusion why = exclusion_adopt(t->peer[from].node_id, cause);
+
+	member_exclude(t, slot, &why);
+}
+
 /* Takes over the verdicts and the newcomer of a member that collects.  Returns false if they are
  * in doubt.  A verdict of silence needs our own evidence, as in gather.c. */
 static bool
-change_adopt(struct totem *t, const struct wire_status *status)
+change_adopt(struct totem *t, uint32_t from, const struct wire_status *status)
 {
 	for (size_t i = 0; i < status->entry_count; i++) {
 		const struct wire_status_entry *entry = &status->entry[i];
@@ -96,7 +104,7 @@ change_adopt(struct totem *t, const struct wire_status *status)
 			nodebits_add(&t->gather.foreign, slot);
 		else if (collect_is_plain(entry->cause)
 		    && (entry->cause != TOTEM_CAUSE_SILENT || lease_is_ending(t, slot)))
-			detector_condemn(t, slot, entry->cause);
+			verdict_adopt(t, slot, from, entry->cause);
 		else if (t->peer[slot].given_up == TOTEM_CAUSE_NONE)
 			return false;
 	}
@@ -116,7 +124,7 @@ collect_on_status(struct totem *t, uint32_t slot, const struct wire_status *stat
 	    || (!row->collects && nodebits_has(&t->removed, slot)))
 		return true;
 	return row->collects && t->peer[slot].given_up == TOTEM_CAUSE_NONE
-	    && wire_ring_id_equal(&row->ring, &t->ours->id) && change_adopt(t, status);
+	    && wire_ring_id_equal(&row->ring, &t->ours->id) && change_adopt(t, slot, status);
 }
 
 /* A changed JOIN of ours is about to be sent.  Among many nodes it saves much time to look at all

@@ -80,6 +80,7 @@ peer_forget(struct totem *t, uint32_t slot)
 	memmove(&t->peer_ids[at], &t->peer_ids[at + 1], (last - 1 - at) * sizeof t->peer_ids[0]);
 	t->peer[slot] = t->peer[last];
 	memset(&t->peer[last], 0, sizeof t->peer[last]);
+	watch_move(t, last, slot);
 	/* The next node gets the buffers, because new ones would make the heap grow. */
 	t->peer[last].assembly.memory = assembly;
 	t->promises->entry[slot] = t->promises->entry[last];
@@ -176,7 +177,8 @@ nodes_expel(struct totem *t)
 		if (!nodebits_has(&t->removed, slot) || !nodebits_has(&members, slot))
 			continue;
 		if (due_ns <= t->now_ns)
-			detector_condemn(t, slot, TOTEM_CAUSE_LEFT);
+			member_exclude(t, slot, &(struct exclusion) { .rule = TOTEM_RULE_REMOVAL,
+			    .cause = TOTEM_CAUSE_LEFT });
 		else if (due_ns < t->timer[TIMER_NODES])
 			t->timer[TIMER_NODES] = due_ns;
 	}
@@ -210,7 +212,8 @@ nodes_adopt(struct totem *t, uint32_t from)
 		return;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&gone, slot))
-			detector_condemn(t, slot, TOTEM_CAUSE_LEFT);
+			member_exclude(t, slot, &(struct exclusion) { .rule = TOTEM_RULE_REMOVAL,
+			    .cause = TOTEM_CAUSE_LEFT, .observer_id = t->peer[from].node_id });
 }
 
 bool

@@ -290,7 +290,7 @@ outdated_needs_probe(const struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 
 	return t->peer[SELF].version != 0 && !is_known(t, peer, KNOWN_NS / 4)
-	    && t->now_ns >= peer->asked_ns + paced_ns(t, RATE_LIMIT_NS);
+	    && t->now_ns >= watch_asked_ns(t, slot) + paced_ns(t, RATE_LIMIT_NS);
 }
 
 /* Returns whether a member with an older node list may be preventing `outsider` from joining, while

@@ -214,7 +214,7 @@ static void
 disk_observe(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
-	const uint64_t since_ns = missing_is_pending(t, slot) ? peer->missing.since_ns : t->now_ns;
+	const uint64_t since_ns = missing_since_ns(t, slot);
 
 	peer->awaited_ns = t->now_ns;
 	missing_observe_node(t, slot, MISSING_DISK, since_ns + wait_disk_ns(t));

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Keeps the failure detector's state of each peer, and offers the few facts that other files need.
+ */
+#include <stdlib.h>
+
+#include "exec/totem/detector/private.h"
+
+struct watch *
+watches_new(void)
+{
+	return calloc(TOTEM_NODES_MAX, sizeof(struct watch));
+}
+
+void
+watch_move(struct totem *t, uint32_t from, uint32_t to)
+{
+	t->watch[to] = t->watch[from];
+	memset(&t->watch[from], 0, sizeof t->watch[from]);
+}
+
+/* The deadline that other nodes name may be that of the peer's earlier daemon. */
+void
+watch_on_first_frame(struct totem *t, uint32_t slot)
+{
+	t->watch[slot].cleared_ns = t->now_ns;
+}
+
+void
+watch_on_token(struct totem *t, uint32_t slot, uint64_t counter)
+{
+	t->watch[slot].receipt.received_counter = counter;
+}
+
+uint64_t
+watch_confirmed_ns(const struct totem *t, uint32_t slot)
+{
+	return t->watch[slot].confirmed_ns;
+}
+
+uint64_t
+watch_asked_ns(const struct totem *t, uint32_t slot)
+{
+	return t->watch[slot].asked_ns;
+}
