@@ -186,4 +186,9 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_STANDING] = EVENT("standing", "TOTEM", LOG_DEBUG, "The standing of node {node} is "
 	    "{standing:standing_name} with the grade {grade:grade}: {reason:standing_reason}"),
 	[SITE_LINK_CLOSED] = EVENT("link_closed", "TOTEM", LOG_NOTICE, "Link {link:u} is closed"),
+	[SITE_EXCLUDED] = EVENT("excluded", "TOTEM", LOG_NOTICE, "Rule {rule:s} excludes node "
+	    "{node}, as node {observer:u} has found: for {time:t} of {limit:t} allowed, round trip "
+	    "{round_trip:t}, {loss:u} % of the probes lost"),
+	[SITE_REFUSED] = EVENT("refused", "TOTEM", LOG_NOTICE, "Rule {rule:s} keeps node {node} out"
+	    "|{member:u}{remaining:t}{round_trip:t}{loss:u}{version:u}"),
 };

@@ -190,7 +190,7 @@ recorder_history_look(void)
 		[SITE_LOSING] = WISH_FAULT, [SITE_PATH_LOSSY] = WISH_FAULT,
 		[SITE_PATH_DOWN] = WISH_FAULT, [SITE_PATH_BLOCKED] = WISH_FAULT,
 		[SITE_UNHEARD] = WISH_FAULT, [SITE_BRIDGED] = WISH_FAULT,
-		[SITE_SILENT] = WISH_FAULT,
+		[SITE_SILENT] = WISH_FAULT, [SITE_REFUSED] = WISH_FAULT,
 	};
 	const struct record_ring *ring = &recorder_history;
 

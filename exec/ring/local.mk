@@ -8,7 +8,7 @@ corosync_SOURCES += exec/ring/promises.c exec/ring/promises.h exec/ring/shell.c 
 	exec/ring/shell_nodes.c exec/ring/shell_port.c exec/ring/shell_record.c \
 	exec/ring/shell_sealing.c
 corosync_SOURCES += exec/ring/shell_paths.c exec/ring/shell_storage.c
-corosync_SOURCES += exec/ring/shell_pause.c exec/ring/shell_names.c
+corosync_SOURCES += exec/ring/shell_pause.c exec/ring/shell_names.c exec/ring/shell_rules.c
 corosync_SOURCES += exec/ring/shell_history.c exec/ring/shell_history.h exec/ring/shell_health.c
 corosync_SOURCES += exec/ring/shell_silences.c exec/ring/shell_silences.h \
 	exec/ring/silences_file.c exec/ring/silences_file.h

@@ -133,6 +133,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		shell_lists_configuration(shell, &output->config);
 		shell_alerts_configuration(shell, &output->config);
 		told = shell_log_configuration(shell, &output->config);
+		shell_rules_log(shell);
 		if (shell->engines == NULL)
 			break;
 		engines_quiet(shell->engines, !told);

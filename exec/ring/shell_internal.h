@@ -50,6 +50,17 @@ struct shell_listed {
 	uint32_t outside_count;	/* looks in a row at which it was heard but was no member */
 };
 
+/* The exclusions and refusals that wait for their log line. */
+struct shell_rules {
+	struct shell_rule {
+		uint32_t node_id;
+		bool is_refusal;
+		struct totem_reason reason;
+	} waiting[2 * TOTEM_NODES_MAX];
+	size_t count;
+	struct limiter refusals[SHELL_NOTICES_MAX];
+};
+
 /* What the flight recorder has not been told yet (shell_record.c), and the latency of messages. */
 struct shell_tally {
 	struct latency latency;
@@ -61,6 +72,7 @@ struct shell_tally {
 	struct shell_history history;
 	struct shell_silences silences;
 	struct shell_alerts alerts;
+	struct shell_rules rules;
 };
 
 /* The sockets of one link. */
@@ -219,6 +231,9 @@ void shell_record_notice(struct shell *shell, const struct totem_output *output)
 void shell_record_configuration(const struct totem_configuration *config);
 /* The outputs have been carried out. */
 void shell_record_flush(struct shell_tally *tally);
+/* shell_rules.c: records an exclusion or a refusal, and logs it at the next shell_rules_log(). */
+void shell_rules_record(struct shell_rules *rules, const struct totem_trace *trace);
+void shell_rules_log(struct shell *shell);
 /* shell_port.c: a net_notice_fn. */
 void shell_port_notice(void *shell, enum net_notice notice, const char *name_or_why,
     uint32_t frame_bytes_max);

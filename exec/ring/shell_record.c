@@ -127,6 +127,10 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 	case TOTEM_TRACE_STANDING:
 		record_event(traffic, SITE_STANDING, now_ns, node, trace->a, trace->b, trace->c);
 		break;
+	case TOTEM_TRACE_EXCLUDED:
+	case TOTEM_TRACE_REFUSED:
+		shell_rules_record(&tally->rules, trace);
+		break;
 	case TOTEM_TRACE_COUNT:
 		break;
 	}
@@ -192,6 +196,7 @@ shell_record_turn(struct shell *shell, uint64_t now_ns, bool active)
 		shell_silences_look(silences, h->flows, now_ns);
 		silences_file_look(now_ns);
 	}
+	shell_rules_log(shell);
 	pause_watch_due(h->due_ns);
 	recorder_history_look();
 }

@@ -250,6 +250,7 @@ departures(struct totem *t, const struct ring *old, const struct ring *ring)
 
 		if (at != WIRE_NOBODY && ring->member[at].incarnation == old->member[i].incarnation)
 			continue;
+		reasons_on_departure(t, old->slot[i]);
 		t->told_left[count++] = (struct totem_departure) {
 			.node_id = old->member[i].node_id,
 			.how = peer->left_how != TOTEM_CAUSE_NONE ? peer->left_how
@@ -276,6 +277,7 @@ regular_output(struct totem *t, struct ring *old, struct totem_output *ret)
 		t->peer[i].left_how = TOTEM_CAUSE_NONE;
 		t->peer[i].assembly.active = false;
 	}
+	reasons_on_install(t);
 	store_reset(&old->store, 0);
 	memset(&old->set, 0, sizeof old->set);
 	nodes_installed(t);

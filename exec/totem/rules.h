@@ -6,6 +6,7 @@
  */
 #ifndef TOTEM_RULES_H
 #define TOTEM_RULES_H
+#include <stdint.h>
 
 enum totem_rule {
 	TOTEM_RULE_NONE,
@@ -29,6 +30,35 @@ enum totem_rule {
 	TOTEM_RULE_LATE_DISK,
 	TOTEM_RULE_ADOPTED_MISSING,
 	TOTEM_RULE_BACKLOG,
+	TOTEM_RULE_WITHDRAWAL,
+	TOTEM_RULE_PARTED,
+	TOTEM_RULE_MOVED_ON,
+	TOTEM_RULE_NO_AGREEMENT,
+	/* These rules refuse a node.  An outdated file can also end a membership. */
+	TOTEM_RULE_STALL_QUARANTINE,
+	TOTEM_RULE_BAD_ANSWERS,
+	TOTEM_RULE_MISSING_QUARANTINE,
+	TOTEM_RULE_PROBATION,
+	TOTEM_RULE_LATENCY,
+	TOTEM_RULE_OUTDATED,
+	TOTEM_RULE_OWN_OUTDATED,
+	TOTEM_RULE_NODE_LIST,
+	TOTEM_RULE_UNHEARD,
 	TOTEM_RULE_COUNT
 };
+
+struct totem_reason {		/* a rule with its evidence */
+	enum totem_rule rule;
+	/* the node that has found the fault; for TOTEM_RULE_UNHEARD, the unheard member */
+	uint32_t observer_id;
+	uint64_t lasted_ns;	/* of the fault; 0: it is not known */
+	uint64_t limit_ns;	/* how long the fault was allowed, or a refusal still lasts */
+	uint64_t round_trip_ns;
+	uint64_t version;	/* the older config_version of the peer, or the one that we need */
+	uint32_t loss_percent;	/* of our latest probes */
+};
+
+/* Logs and records contain these names, so each keeps its meaning. */
+const char *totem_rule_name(enum totem_rule rule);
+const char *totem_rule_text(enum totem_rule rule);	/* a clause about the peer */
 #endif

@@ -11,7 +11,7 @@ libsim_la_SOURCES = \
 	test/sim/check_v13_fifo.c test/sim/check_v14_liveness.c test/sim/contract.c test/sim/fault.c test/sim/flow.c test/sim/forge.c test/sim/heap.c \
 	test/sim/heap.h test/sim/history.c test/sim/history.h test/sim/host.c \
 	test/sim/holders.c test/sim/lie.h test/sim/message.c test/sim/modes.c test/sim/modes.h \
-	test/sim/quarantine.c \
+	test/sim/host_trace.c test/sim/quarantine.c test/sim/rules.c \
 	test/sim/mutant.c test/sim/mutant.h test/sim/network.c test/sim/plan.c test/sim/plan.h \
 	test/sim/clock.c test/sim/play.c test/sim/profile.c test/sim/lanes.c test/sim/lanes.h test/sim/lists.c \
 	test/sim/reach.c \

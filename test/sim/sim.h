@@ -324,6 +324,12 @@ struct host {
 	uint64_t brake_ns;	/* when `brake` changed last */
 	struct nodebits list;	/* its node list, as host indices */
 	uint32_t list_version;
+	bool has_released_core;	/* It records no rules. */
+	struct excluded {
+		uint32_t node_id;
+		enum totem_rule rule;
+	} excluded[TOTEM_NODES_MAX];	/* since the last regular configuration */
+	size_t excluded_count;
 };
 
 struct link {
@@ -509,6 +515,14 @@ void host_forget_queue(struct host *host);
 void host_follow_up(struct sim *sim, struct host *host);
 void host_later(struct sim *sim, struct host *host, enum sim_happening kind, uint64_t span_ns,
     uint64_t value);
+struct event host_event(const struct sim *sim, const struct host *host, enum event_kind kind);
+
+/* host_trace.c */
+void host_trace(void *context, const struct totem_trace *trace);
+
+/* rules.c */
+void rules_note(struct host *host, const struct totem_trace *trace);
+void rules_check(struct sim *sim, struct host *host, const struct totem_configuration *config);
 
 /* quarantine.c */
 void quarantine_look(struct sim *sim);	/* notes which faults hit each host now */

@@ -162,6 +162,42 @@ START_TEST(each_failure_is_logged_once)
 }
 END_TEST
 
+static const char *
+rule_line(enum totem_trace_kind kind, struct totem_reason reason)
+{
+	log_text[0] = '\0';
+	shell_rules_record(&shell.tally.rules,
+	    &(struct totem_trace) { .kind = kind, .node = 3, .reason = &reason });
+	shell_rules_log(&shell);
+	return log_text;
+}
+
+START_TEST(each_exclusion_is_logged_with_its_rule)
+{
+	const struct totem_reason reason = { .rule = TOTEM_RULE_MISSING_DATA, .observer_id = 2,
+	    .lasted_ns = 9 * SEC_NS, .limit_ns = 8 * SEC_NS, .round_trip_ns = SEC_NS / 500,
+	    .loss_percent = 3 };
+
+	for (int i = 0; i < 2; i++)
+		ck_assert_str_eq(rule_line(TOTEM_TRACE_EXCLUDED, reason), "Rule missing-data "
+		    "excludes node 3: data frames do not reach it. Evidence: for 9.0 s, limit "
+		    "8.0 s, round trip 2.0 ms, 3 % of the probes lost, found by node 2.\n");
+}
+END_TEST
+
+START_TEST(refusals_are_logged_once_a_minute)
+{
+	const struct totem_reason probation = { .rule = TOTEM_RULE_PROBATION, .limit_ns = SEC_NS };
+	const struct totem_reason outdated = { .rule = TOTEM_RULE_OUTDATED, .version = 7 };
+
+	ck_assert_ptr_nonnull(strstr(rule_line(TOTEM_TRACE_REFUSED, probation), ": 1.0 s remain,"));
+	ck_assert_str_eq(rule_line(TOTEM_TRACE_REFUSED, probation), "");
+	ck_assert_ptr_nonnull(strstr(rule_line(TOTEM_TRACE_REFUSED, outdated), "its version is 7"));
+	clock_ns += 60 * SEC_NS;
+	ck_assert_str_ne(rule_line(TOTEM_TRACE_REFUSED, probation), "");
+}
+END_TEST
+
 /* corosync-fplay knows a number only by the name that the record has for it. */
 START_TEST(records_name_each_number_of_the_core)
 {
@@ -516,6 +552,8 @@ main(void)
 	tcase_add_test(tc, a_node_that_is_heard_is_not_called_silent);
 	tcase_add_loop_test(tc, a_node_that_is_not_heard_is_called_silent, 0, 2);
 	tcase_add_loop_test(tc, records_name_each_number_of_the_core, 0, 3);
+	tcase_add_test(tc, each_exclusion_is_logged_with_its_rule);
+	tcase_add_test(tc, refusals_are_logged_once_a_minute);
 	tcase_add_test(tc, names_stand_beside_ids);
 	tcase_add_test(tc, rings_of_one_node_are_logged_seldom);
 	tcase_add_test(tc, duplicate_ids_are_logged_once_a_minute);

@@ -14,7 +14,8 @@
  *	story_sick.c	makes one incident of all that a sick member has caused
  *	story_effects.c	gives the losses of quorum and the fences to their incidents
  *	story_witness.c	adds the faults of a witness, and what became of each half
- *	story_words.c	makes the sentences, with story_say.c and story_ends.c
+ *	story_rules.c	adds the recorded rules of exclusions and refusals
+ *	story_words.c	makes the sentences, with story_say.c, story_ends.c and story_fence_words.c
  *	story_summary.c	makes JSON, and the lines behind the paragraphs
  */
 #ifndef TOOLS_FPLAY_STORY_H
@@ -47,6 +48,7 @@ enum fact_kind {
 	FACT_NO_QUORUM,		/* detail: it was lost; value: votes << 32 | needed votes */
 	FACT_WITNESS,		/* value and detail: the numbers of its event; change: `after` */
 	FACT_ADDRESS,		/* the node lost `address`; detail: it has no other link */
+	FACT_EXCLUDED, FACT_REFUSED,	/* the node has applied `rule` to `peer` */
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
 	FACT_LINK, FACT_UNHEARD,
@@ -72,11 +74,19 @@ struct change {
 	struct nodes left, closed, restarted, unreceived;	/* other reasons for that */
 	struct nodes lossy;		/* these accused ones had lost most probes */
 	struct nodes held_up;		/* and these were slow, or relapsed, until their deadline */
+	struct nodes lacking, late_disk;	/* by the recorded rules */
 	struct nodes bypassed;
 	int64_t spared;			/* for so long delivery went on without them */
 	int64_t ring_at;		/* when the first member was gone */
 	bool new_ring, oversized, by_command, at_least;
 	bool unfinished;		/* the record ends in it */
+};
+
+struct rule {			/* as in the events `excluded` and `refused` */
+	char name[24];
+	unsigned int observer;
+	int64_t lasted, limit, round_trip;
+	uint64_t loss_percent, version;
 };
 
 struct fact {
@@ -94,6 +104,7 @@ struct fact {
 	enum witness_event witness;
 	uint64_t value;
 	char address[48];
+	struct rule rule;
 	struct change *change;		/* FACT_STALL; FACT_RING: `after` and `joined` */
 	struct incident *incident;	/* the first one that explains it */
 };
@@ -130,7 +141,8 @@ struct life {
 
 enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE, CAUSE_PARTITION,
 	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND,
-	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP, CAUSE_QUORUM, CAUSE_FENCE, CAUSE_WITNESS };
+	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP, CAUSE_QUORUM, CAUSE_FENCE, CAUSE_WITNESS,
+	CAUSE_FRAMES, CAUSE_DISK, CAUSE_REFUSED };
 
 struct incident {
 	enum cause cause;

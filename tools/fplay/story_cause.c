@@ -19,6 +19,7 @@ struct hearing {
 	struct nodes witnesses;			/* their records say that */
 	struct nodes recorded;			/* also those of older versions */
 	struct nodes unreceived;
+	struct nodes lacking, late_disk;	/* excluded by the rules for these faults */
 	struct nodes condemned, majority;	/* the second gave up the first as sick */
 	struct nodes as_lossy;			/* those for which that verdict was "lossy" */
 	struct nodes named;			/* they were found sick, but left without it */
@@ -212,6 +213,9 @@ hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 		h->accused[stall->life->node] = nodes_or(h->accused[stall->life->node],
 		    nodes_and(stall->change->accused, one->suspects));
 		h->unreceived = nodes_or(h->unreceived, stall->change->unreceived);
+		h->lacking = nodes_or(h->lacking, nodes_and(stall->change->lacking, one->suspects));
+		h->late_disk = nodes_or(h->late_disk,
+		    nodes_and(stall->change->late_disk, one->suspects));
 		h->oversized |= stall->change->oversized;
 		h->by_command |= stall->change->by_command;
 		verdict_find(story, one, stall, h);
@@ -300,6 +304,8 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 		{ CAUSE_SIZE,      FOUND_NS,     h->oversized || nodes_count(h->unreceived) > 0 },
 		{ CAUSE_SICK,      UNMEASURED,   !nodes_within(h->condemned, h->as_lossy) },
 		{ CAUSE_LOSS,      UNMEASURED,   nodes_count(h->condemned) > 0 },
+		{ CAUSE_DISK,      UNMEASURED,   nodes_count(h->late_disk) > 0 },
+		{ CAUSE_FRAMES,    UNMEASURED,   nodes_count(h->lacking) > 0 },
 		{ CAUSE_ONE_WAY,   0,            one_way || (!cut && !may_be_dead) },
 		{ CAUSE_LOSS,      FOUND_NS / 6, !one->silence },
 		{ CAUSE_PARTITION, UNMEASURED,   cut },
@@ -330,6 +336,10 @@ subjects_find(const struct story *story, struct incident *one, struct hearing *h
 		one->senders = one->receivers = nodes_or(one->nodes, h->majority);
 		one->excluded_at = h->condemned_at;
 		one->settled_at = later(one->settled_at, h->settled_at);
+		return;
+	}
+	if (one->cause == CAUSE_DISK || one->cause == CAUSE_FRAMES) {
+		one->nodes = one->cause == CAUSE_DISK ? h->late_disk : h->lacking;
 		return;
 	}
 	if (one->cause == CAUSE_PARTITION)

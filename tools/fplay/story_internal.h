@@ -68,6 +68,7 @@ void story_fences(struct story *story);
 struct nodes story_fenced(const struct story *story, const struct incident *one);
 enum witness_event story_witness_event(const struct fplay_event *event);
 void story_witness(struct story *story);
+void story_rules(struct story *story);
 /* From when on this stop of delivery only waited for the witness; otherwise its end. */
 int64_t story_claim_time(const struct story *story, const struct fact *stall);
 /* Has a half given up the vote of the witness in this incident? */

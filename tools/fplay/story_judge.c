@@ -494,5 +494,6 @@ story_judge(struct story *story)
 	story_fences(story);
 	story_witness(story);
 	story_gaps(story);
+	story_rules(story);
 	incidents_sort(story);
 }

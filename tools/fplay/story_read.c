@@ -150,6 +150,43 @@ on_condemned(struct reader *r)
 		nodes_add(&c->held_up, r->peer);
 }
 
+static struct rule *
+rule_add(struct reader *r, enum fact_kind kind)
+{
+	struct rule *rule = &fact_add(r, kind, 0)->rule;
+
+	(void) snprintf(rule->name, sizeof rule->name, "%s", r->event->text);
+	rule->observer = node_of(r->story, r->event->value[0]);
+	return rule;
+}
+
+static void
+on_excluded(struct reader *r)
+{
+	struct rule *rule = rule_add(r, FACT_EXCLUDED);
+
+	rule->lasted = value(r, 1);
+	rule->limit = value(r, 2);
+	rule->round_trip = value(r, 3);
+	rule->loss_percent = r->event->value[4];
+	if (strncmp(rule->name, "missing-", strlen("missing-")) == 0
+	    || strcmp(rule->name, "unsent-data") == 0)
+		nodes_add(&r->change.lacking, r->peer);
+	if (strcmp(rule->name, "late-disk") == 0)
+		nodes_add(&r->change.late_disk, r->peer);
+}
+
+static void
+on_refused(struct reader *r)
+{
+	struct rule *rule = rule_add(r, FACT_REFUSED);
+
+	rule->limit = value(r, 1);
+	rule->round_trip = value(r, 2);
+	rule->loss_percent = r->event->value[3];
+	rule->version = r->event->value[4];
+}
+
 static void
 on_silent(struct reader *r)
 {
@@ -357,6 +394,7 @@ static const struct handler {
 	/* The following ones are overwritten last. */
 	{ "state", .take = on_state }, { "suspected", .take = on_trouble },
 	{ "condemned", .take = on_condemned }, { "configuration", .take = on_configuration },
+	{ "excluded", .take = on_excluded }, { "refused", .take = on_refused },
 	{ "stalled", .take = on_stalled }, { "silent", .take = on_silent },
 	{ "paused", .take = on_paused }, { "quorum", .take = on_quorum },
 	{ "node_name", .take = on_node_name }, { "paths", .take = on_paths },

@@ -313,6 +313,11 @@ static const struct {
 	[CAUSE_QUORUM] = { "quorum", "Loss of quorum", say_votes, NULL },
 	[CAUSE_FENCE] = { "fence", "Fence", NULL, "" },
 	[CAUSE_WITNESS] = { "witness", "Failed witness", say_witness, NULL },
+	[CAUSE_FRAMES] = { "frames", "Missing frames", NULL,
+	    "$N answered probes, but other frames between $(it|them) and the ring were lost." },
+	[CAUSE_DISK] = { "disk", "Late disk", NULL,
+	    "$N could not store the number of the next ring in time." },
+	[CAUSE_REFUSED] = { "refused", "Refused node", say_refused, NULL },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -384,39 +389,6 @@ say_losses(struct words *w, struct nodes named)
 		say(w, lasts ? " $n lost quorum after $t." : " $n lost quorum after $t, and had it "
 		    "again $t later.", nodes, loss->from - w->one->from, loss->to - loss->from);
 	}
-}
-
-static void
-say_fences(struct words *w)
-{
-	const struct incident *one = w->one;
-	uint64_t failures = 0;
-
-	FENCES_EACH(fence, w->story) {
-		const struct fplay_fence *told = fence->told;
-
-		if (fence->incident != one || (told->failed && failures++ > 0))
-			continue;
-		say(w, told->failed ? "$sThe fencing of $s" : "$s$s was fenced",
-		    w->out->at == w->start ? "" : " ", told->target);
-		say(w, told->delegate[0] != '\0' ? " by $s" : "", told->delegate);
-		say(w, " ($s)$s", told->action, told->failed ? " failed" : "");
-		if (fence->ordered_at != 0) {
-			say(w, ". The order came from $s on $s at $d, and the result at $d",
-			    told->client, told->origin, fence->ordered_at, fence->at);
-			w->out->at -= 4;	/* Pacemaker may tell only seconds. */
-			say(w, ".");
-			continue;
-		}
-		say(w, " at $d", fence->at);
-		w->out->at -= 4;
-		say(w, ". The order came from $s on $s.", told->client, told->origin);
-	}
-	if (one->maybe_fence && !one->by_fence)
-		say(w, " No journal has the time of the order, so the fence may also have caused "
-		    "the silence.");
-	if (failures > 1)
-		say(w, " $u attempts failed in all.", failures);
 }
 
 static void
@@ -549,6 +521,7 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		    : " The records end before $(it is|they are) back.");
 	say_reasons(&w);
 	say_fences(&w);
+	say_rules(&w);
 }
 
 static enum cause

@@ -23,7 +23,11 @@ void say(struct words *w, const char *format, ...);
 void say_end(struct words *w);
 void say_pause(struct words *w);
 void say_gap(struct words *w);
+void say_fences(struct words *w);
 void say_witness(struct words *w);
+void say_refused(struct words *w);
+/* Names the recorded rules of the incident, with their evidence. */
+void say_rules(struct words *w);
 /* Why each half of the incident got the vote of the witness, or did not. */
 void say_halves(struct words *w);
 /* What is known of a node that has no record of the incident. */

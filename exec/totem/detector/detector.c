@@ -498,6 +498,7 @@ detector_on_restart(struct totem *t, uint32_t slot)
 	watch->probation = (struct probation) { .has_failed = false };
 	watch->withheld.lease_ns = 0;
 	watch->has_leases = false;
+	watch->refusal.recorded = 0;
 	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
 	watch->told_until_ns = 0;
 }

@@ -66,8 +66,15 @@ struct watch *watches_new(void);	/* for all slots; free() ends them */
 void watch_move(struct totem *t, uint32_t from, uint32_t to);	/* and clears `from` */
 void watch_on_first_frame(struct totem *t, uint32_t slot);
 void watch_on_token(struct totem *t, uint32_t slot, uint64_t counter);
+/* Keeps the rule until the next ring shows whether the node has left. */
+void watch_on_verdict(struct totem *t, uint32_t slot, struct exclusion why);
 uint64_t watch_confirmed_ns(const struct totem *t, uint32_t slot);
 uint64_t watch_asked_ns(const struct totem *t, uint32_t slot);	/* the time of our last probe */
+
+/* reasons.c */
+void reasons_on_departure(struct totem *t, uint32_t slot);	/* from our ring */
+void reasons_on_install(struct totem *t);	/* after the departures */
+void reasons_on_knock(struct totem *t, uint32_t slot);	/* The peer wants to join. */
 
 /* side.c */
 struct side {			/* this node and the sound peers that count against `without` */

@@ -77,27 +77,37 @@ is_still_sick(const struct totem *t, uint32_t slot)
 
 /* A node outside the ring must be sound, unless it is needed for quorum.  A half keeps out only a
  * node that has had its deadline, so that a pair forms on a bad network. */
-bool
-peer_is_ignored(const struct totem *t, uint32_t slot)
+enum totem_rule
+outsider_rule(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 	const struct watch *watch = &t->watch[slot];
 	const bool is_apart = quarantine_runs(t, slot)
 	    && watch->quarantine_kind == QUARANTINE_STALL;
 	const bool is_blamed = cause_is_blame(peer->given_up);
-	bool is_late;
+	bool is_late, is_dispensable;
 
 	if (quarantine_keeps_out(t, slot))
-		return true;
+		return TOTEM_RULE_MISSING_QUARANTINE;
 	if (nodebits_has(&t->ours->set, slot) && !is_blamed)
-		return false;
+		return TOTEM_RULE_NONE;
 	if (probation_keeps_out(t, slot))
-		return !peer_has_stronger_ring(t, slot);
+		return peer_has_stronger_ring(t, slot) ? TOTEM_RULE_NONE : TOTEM_RULE_PROBATION;
 	is_late = stall_is_over_for(t, slot);
 	if (!is_apart && !is_late && !is_still_sick(t, slot))
-		return false;
-	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed || is_late })
+		return TOTEM_RULE_NONE;
+	is_dispensable = may_act(t, (struct side) { .without = slot,
+	    .may_be_half = is_blamed || is_late })
 	    && !peer_has_stronger_ring(t, slot);
+	if (!is_dispensable)
+		return TOTEM_RULE_NONE;
+	return is_apart ? TOTEM_RULE_STALL_QUARANTINE : TOTEM_RULE_BAD_ANSWERS;
+}
+
+bool
+peer_is_ignored(const struct totem *t, uint32_t slot)
+{
+	return outsider_rule(t, slot) != TOTEM_RULE_NONE;
 }
 
 /* The first quarantine for a stall ends with a prompt answer.  A later one lasts its full time. */

@@ -52,6 +52,12 @@ struct receipt {		/* the receipts of one peer (receipt.c) */
 	uint32_t aru;
 };
 
+struct refusal {		/* of a node outside our ring (reasons.c) */
+	enum totem_rule rule;
+	uint64_t since_ns, seen_ns;	/* the first and the latest time that this rule applied */
+	uint64_t recorded;		/* a bit for each rule that this absence has had */
+};
+
 struct watch {			/* of one peer, in the same slot as its struct peer */
 	uint64_t confirmed_ns;	/* it is known to have lived and heard us then */
 	uint64_t asked_ns;	/* of our last probe */
@@ -79,7 +85,13 @@ struct watch {			/* of one peer, in the same slot as its struct peer */
 	struct probation probation;
 	struct missing missing;
 	struct receipt receipt;
+	struct totem_reason exclusion;	/* since the last ring was installed */
+	struct refusal refusal;
 };
+
+/* watch.c */
+/* Adds the loss and the round trip that our probes have measured. */
+struct totem_reason watch_reason(const struct totem *t, uint32_t slot, struct totem_reason reason);
 
 /* side.c */
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
@@ -141,6 +153,7 @@ bool quarantine_is_affordable(const struct totem *t, uint32_t slot);
 bool quarantine_keeps_out(const struct totem *t, uint32_t slot);
 
 /* outsider.c */
+enum totem_rule outsider_rule(const struct totem *t, uint32_t slot);	/* why it is ignored */
 void outsider_on_answer(struct totem *t, uint32_t slot);
 
 /* probation.c */
@@ -148,6 +161,7 @@ void probation_on_answer(struct totem *t, uint32_t slot);
 void probation_on_pause(struct totem *t, uint32_t slot);
 bool probation_needs_probes(const struct totem *t, uint32_t slot);
 bool probation_runs(const struct totem *t, uint32_t slot);
+uint64_t probation_end_ns(const struct totem *t, uint32_t slot);	/* NEVER in a gap */
 bool probation_keeps_out(const struct totem *t, uint32_t slot);
 
 /* stuck.c: called after each new token */

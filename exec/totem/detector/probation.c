@@ -133,6 +133,14 @@ probation_runs(const struct totem *t, uint32_t slot)
 	return is_in_gap(t, p) || t->now_ns < p->stable_ns + p->length_ns;
 }
 
+uint64_t
+probation_end_ns(const struct totem *t, uint32_t slot)
+{
+	const struct probation *p = &t->watch[slot].probation;
+
+	return is_in_gap(t, p) ? NEVER : p->stable_ns + p->length_ns;
+}
+
 /* Two quorate rings must merge at once, as after forced quorum.  A node that has just returned may
  * not know yet that its quorum has ended. */
 static bool

@@ -24,6 +24,16 @@ accuse(struct totem *t, uint32_t slot, struct exclusion why)
 	member_exclude(t, slot, &why);
 }
 
+/* The node is ignored without a verdict.  Returns for how long. */
+static uint64_t
+part_from(struct totem *t, uint32_t slot, enum totem_rule rule)
+{
+	if (t->peer[slot].left_how == TOTEM_CAUSE_NONE)
+		watch_on_verdict(t, slot, (struct exclusion) { .rule = rule,
+		    .lasted_ns = t->now_ns - t->order.stuck.since_ns });
+	return quarantine_begin(t, slot, QUARANTINE_STRICT);
+}
+
 /* This node ignores the other members for a while, and continues alone. */
 static void
 withdraw(struct totem *t, const struct ring *ring)
@@ -33,7 +43,7 @@ withdraw(struct totem *t, const struct ring *ring)
 	for (size_t i = 0; i < ring->member_count; i++)
 		if (ring->slot[i] != SELF)
 			longest_ns = ns_later(longest_ns,
-			    quarantine_begin(t, ring->slot[i], QUARANTINE_STRICT));
+			    part_from(t, ring->slot[i], TOTEM_RULE_WITHDRAWAL));
 	totem_notify(t, TOTEM_NOTICE_NOT_RECEIVED, t->config.node_id, longest_ns);
 	gather_begin(t, TOTEM_CAUSE_FAILED_TO_RECEIVE, t->config.node_id);
 }
@@ -78,7 +88,7 @@ stuck_mixed_adopt(struct totem *t, uint32_t from)
 				    TOTEM_CAUSE_FAILED_TO_RECEIVE));
 		} else if (!quarantine_runs(t, from)) {
 			totem_notify(t, TOTEM_NOTICE_PARTED, t->peer[from].node_id,
-			    quarantine_begin(t, from, QUARANTINE_STRICT));
+			    part_from(t, from, TOTEM_RULE_PARTED));
 			gather_soon(t);
 		}
 	}

@@ -84,6 +84,7 @@ failure_declare(struct totem *t, uint32_t slot, const struct exclusion *why)
 		return;
 	peer->given_up = cause;
 	peer->left_how = cause;
+	watch_on_verdict(t, slot, *why);
 	peer->left_silent_ns = peer->heard_ns == 0 ? 0 : t->now_ns - alive_ns;
 	totem_trace(t, TOTEM_TRACE_CONDEMN, peer->node_id, 0, 0, cause);
 	if (member && cause != TOTEM_CAUSE_LEFT)

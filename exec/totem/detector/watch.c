@@ -33,6 +33,26 @@ watch_on_token(struct totem *t, uint32_t slot, uint64_t counter)
 	t->watch[slot].receipt.received_counter = counter;
 }
 
+struct totem_reason
+watch_reason(const struct totem *t, uint32_t slot, struct totem_reason reason)
+{
+	const struct paths *paths = &t->peer[slot].paths;
+	const uint32_t asked = most(least(paths->answers.count, ANSWERS_KEPT), 1);
+
+	if (reason.observer_id == 0)
+		reason.observer_id = t->config.node_id;
+	reason.round_trip_ns = ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
+	reason.loss_percent = 100 * answers_lost(&paths->answers, UINT64_MAX) / asked;
+	return reason;
+}
+
+void
+watch_on_verdict(struct totem *t, uint32_t slot, struct exclusion why)
+{
+	t->watch[slot].exclusion = watch_reason(t, slot, (struct totem_reason) { .rule = why.rule,
+	    .observer_id = why.observer_id, .lasted_ns = why.lasted_ns, .limit_ns = why.limit_ns });
+}
+
 uint64_t
 watch_confirmed_ns(const struct totem *t, uint32_t slot)
 {

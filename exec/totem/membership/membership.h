@@ -191,6 +191,8 @@ void collect_send(struct totem *t, struct control *join);
 
 /* outdated.c: nodes with an older configuration */
 bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
+/* Says whether the file of that node or our own is refused. */
+struct totem_reason outdated_reason(const struct totem *t, uint32_t slot);
 void outdated_installed(struct totem *t);
 bool outdated_may_block(const struct totem *t, uint32_t outsider);
 bool outdated_needs_probe(const struct totem *t, uint32_t slot);

@@ -122,6 +122,7 @@ merge_consider(struct totem *t, uint32_t slot)
 	struct nodebits foreign = { { 0, 0 } };
 
 	cs_assert(t->state == TOTEM_OPERATIONAL);
+	reasons_on_knock(t, slot);
 	/* the probe goes first, so that its answer comes before the BEACON's */
 	if (distance_ask(&t->routing, &t->peer[slot].paths.distance))
 		detector_ask(t, slot);

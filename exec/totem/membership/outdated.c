@@ -225,6 +225,20 @@ outdated_keeps_apart(const struct totem *t, uint32_t slot)
 	return t->peer[SELF].version != 0 && (!is_known(t, peer, KNOWN_NS) || refuses(t, slot));
 }
 
+struct totem_reason
+outdated_reason(const struct totem *t, uint32_t slot)
+{
+	const uint64_t needed = is_strict(t) && t->missed_version != 0 ? t->missed_version
+	    : totem_newer_version(t);
+
+	if (needed != 0)
+		return (struct totem_reason) { .rule = TOTEM_RULE_OWN_OUTDATED, .version = needed };
+	if (refuses(t, slot))
+		return (struct totem_reason) { .rule = TOTEM_RULE_OUTDATED,
+		    .version = t->peer[slot].version };
+	return (struct totem_reason) { .rule = TOTEM_RULE_NONE };
+}
+
 /* --- the memory of refusals --- */
 
 static void

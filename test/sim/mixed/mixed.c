@@ -89,9 +89,11 @@ __typeof__(totem_free) __real_totem_free, __wrap_totem_free;
 int
 __wrap_totem_new(const struct totem_config *config, struct totem **ret_totem)
 {
+	struct host *host = config->trace_host;
 	int r;
 
-	if (!starts_released(config->trace_host))
+	host->has_released_core = starts_released(host);
+	if (!host->has_released_core)
 		return __real_totem_new(config, ret_totem);
 	if (released == NULL)
 		release_load();

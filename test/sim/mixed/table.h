@@ -13,7 +13,8 @@
 #define CORE_SHAPE(causes) { \
 	sizeof(struct totem_config), sizeof(struct totem_output), \
 	sizeof(struct totem_stats) + (causes) * sizeof(uint64_t), TOTEM_CAUSE_COUNT + (causes), \
-	sizeof(struct totem_trace), sizeof(struct totem_promises), sizeof(struct totem_holders), \
+	offsetof(struct totem_trace, c), \
+	sizeof(struct totem_promises), sizeof(struct totem_holders), \
 	sizeof(struct totem_member), sizeof(struct totem_departure), sizeof(struct totem_bypass), \
 	sizeof(struct totem_health), sizeof(struct totem_path), sizeof(struct totem_round_trips), \
 	sizeof(struct totem_peer), TOTEM_TRACE_SILENCE + 1, TOTEM_CAUSE_LOSSY, TOTEM_NOTICE_LOSSY }
