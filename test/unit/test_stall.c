@@ -240,7 +240,7 @@ START_TEST(needed_node_leaves_quarantine)
 	ck_assert(!peer_is_ignored(t, DEGRADED));
 	detector_clear(t, DEGRADED);
 	ck_assert(!peer_is_ignored(t, DEGRADED));
-	(void) quarantine_begin(t, DEGRADED, QUARANTINE_STALL);
+	(void) quarantine_begin(t, DEGRADED, QUARANTINE_STRICT);
 	ck_assert(peer_is_ignored(t, DEGRADED));
 }
 END_TEST
