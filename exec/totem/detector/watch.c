@@ -33,16 +33,28 @@ watch_on_token(struct totem *t, uint32_t slot, uint64_t counter)
 	t->watch[slot].receipt.received_counter = counter;
 }
 
+/* The latest probes count as lost only when their answers can no longer be on their way. */
+static uint32_t
+loss_percent(const struct totem *t, const struct answers *answers, uint64_t round_trip_ns)
+{
+	const uint32_t asked = most(least(answers->count, ANSWERS_KEPT), 1);
+	const bool is_overdue = answers->owed_ns != 0
+	    && t->now_ns > answers->owed_ns + 2 * round_trip_ns + QUICK_NS / 4;
+	const uint32_t lost = is_overdue ? (uint32_t) __builtin_popcountll(answers->missed)
+	    : answers_lost(answers, UINT64_MAX);
+
+	return least(100 * lost / asked, 100);
+}
+
 struct totem_reason
 watch_reason(const struct totem *t, uint32_t slot, struct totem_reason reason)
 {
 	const struct paths *paths = &t->peer[slot].paths;
-	const uint32_t asked = most(least(paths->answers.count, ANSWERS_KEPT), 1);
 
 	if (reason.observer_id == 0)
 		reason.observer_id = t->config.node_id;
 	reason.round_trip_ns = ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
-	reason.loss_percent = 100 * answers_lost(&paths->answers, UINT64_MAX) / asked;
+	reason.loss_percent = loss_percent(t, &paths->answers, reason.round_trip_ns);
 	return reason;
 }
 
