@@ -109,6 +109,8 @@ bool row_news(const struct row *before, const struct row *row);
 bool peer_hears(const struct totem *t, uint32_t slot);
 bool peer_row_fresh(const struct totem *t, uint32_t slot);
 bool peer_mutual(const struct totem *t, uint32_t slot);
+/* Whether that node gathers, hears us, is heard by us, and speaks of this gathering. */
+bool gather_joined(const struct totem *t, uint32_t slot);
 
 /* nodes.c: changes of the node list */
 void nodes_timer(struct totem *t);
@@ -144,8 +146,6 @@ void gather_evaluate(struct totem *t);
 void gather_soon(struct totem *t);
 void gather_ready(struct totem *t);	/* the next ring sequence is reserved */
 void gather_status_fill(struct totem *t, struct wire_status *status);
-/* Whether that node gathers, hears us, is heard by us, and speaks of this gathering. */
-bool gather_joined(const struct totem *t, uint32_t slot);
 
 /* wait.c: for whom a gathering node waits */
 enum wait_fact {		/* about a node outside our proposal */
