@@ -124,6 +124,7 @@ probes_check(const uint8_t *bytes, size_t len)
 	uint8_t copy[WIRE_PROBE_BYTES];
 	struct buf_writer out = buf_writer(copy, sizeof copy);
 	struct wire_probe probe;
+	struct wire_receipt receipt;
 	struct wire_path path;
 
 	if (wire_probe_get(bytes, len, &probe)) {
@@ -134,6 +135,11 @@ probes_check(const uint8_t *bytes, size_t len)
 		    probe.complete ? WIRE_PROBE_LEASE_BYTES - 1 : 16) == 0);
 		for (size_t i = WIRE_PROBE_LEASE_BYTES; len >= size && i < size; i++)
 			FUZZ_REQUIRE(copy[i] == bytes[i]);
+	}
+	out = buf_writer(copy, sizeof copy);
+	if (wire_receipt_get(bytes, len, &receipt)) {
+		wire_receipt_put(&out, &receipt);
+		FUZZ_REQUIRE(memcmp(copy + 1, bytes + 1, 29 + 13u * receipt.finding_count) == 0);
 	}
 	out = buf_writer(copy, sizeof copy);
 	if (wire_path_get(bytes, len, &path)) {

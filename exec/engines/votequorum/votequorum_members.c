@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Who is in a ring, and which files its members have.
+ * Looks up the members of a ring, and compares their configuration files.
  */
 #include "exec/engines/votequorum/votequorum_side.h"
 
