@@ -103,6 +103,8 @@ static const struct row {
 	    BY(MISSING_JOIN, COMMIT_FAILED, 2, 9, 8) },
 	{ "reports", { .missing = { BLOCKS(MISSING_REPORT) } },
 	    BY(MISSING_REPORT, COMMIT_FAILED, 2, 9, 8) },
+	{ "JOINs without answers", { .missing = { BLOCKS(MISSING_ANSWER) } },
+	    BY(LOST_ANSWERS, COMMIT_FAILED, 2, 9, 8) },
 	{ "disk", { .missing = { BLOCKS(MISSING_DISK) } }, BY(LATE_DISK, COMMIT_FAILED, 2, 9, 8) },
 	{ "the fault may have ended", { .missing = { MISSING(MISSING_DATA), .seen_ns = AGO(2),
 	    .is_dispensable = true } }, STAYS },

@@ -20,6 +20,7 @@ enum missing_kind {		/* Receipts carry these numbers. */
 	MISSING_DISK,
 	MISSING_JOIN,
 	MISSING_REPORT,
+	MISSING_ANSWER,
 	MISSING_KIND_COUNT
 };
 

@@ -149,6 +149,15 @@ can_do_without(const struct totem *t, struct nodebits nodes, uint64_t answered_n
 	return t->stall.expected_votes == 0 || could_have_quorum(t, rest);
 }
 
+/* A node outside the ring may answer probes although its disk hangs or its JOINs are lost. */
+static bool
+cannot_join(const struct totem *t, uint32_t slot)
+{
+	if (peer_is_member(t, slot))
+		return false;
+	return !peer_row_fresh(t, slot) || !nodebits_has(&t->peer[slot].row.hears, SELF);
+}
+
 /* The nodes that block the ring now cannot help to form the next one.  The others count only if
  * they have answered since `answered_ns`. */
 bool
@@ -160,7 +169,7 @@ missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns)
 	if (missing_is_current(t, SELF))
 		return false;
 	for (uint32_t other = 1; other < t->peer_count; other++)
-		if (other == slot || missing_is_current(t, other))
+		if (other == slot || missing_is_current(t, other) || cannot_join(t, other))
 			nodebits_add(&faulty, other);
 	return can_do_without(t, faulty, answered_ns);
 }

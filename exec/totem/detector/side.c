@@ -58,6 +58,12 @@ peer_grade(const struct totem *t, uint32_t slot)
 }
 
 bool
+peer_was_long_silent(const struct totem *t, uint32_t slot, uint64_t at_ns)
+{
+	return peer_grade(t, slot) == GRADE_SILENT && at_ns > peer_due_ns(t, slot) + probing_ns(t);
+}
+
+bool
 peer_is_sound(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;

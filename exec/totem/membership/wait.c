@@ -160,14 +160,21 @@ verdicts_weigh(const struct totem *t, uint32_t slot)
 
 /* The member has not restarted, and only lacks the number of the next ring on its disk. */
 static bool
-waits_for_its_disk(const struct totem *t, uint32_t slot)
+has_reported_late_disk(const struct totem *t, uint32_t slot)
 {
 	const struct row *row = &t->peer[slot].row;
 
 	if (!row->unready || totem_ring_level(t) < TOTEM_LEVEL_VERDICT)
 		return false;
-	return nodebits_has(&t->ours->set, slot) && peer_row_fresh(t, slot)
-	    && !wire_ring_id_none(&row->ring) && row->ring.seq <= t->ours->id.seq;
+	return nodebits_has(&t->ours->set, slot) && !wire_ring_id_none(&row->ring)
+	    && row->ring.seq <= t->ours->id.seq;
+}
+
+/* If its JOINs no longer arrive, the member has the time of any member that is not heard. */
+static bool
+waits_for_its_disk(const struct totem *t, uint32_t slot)
+{
+	return has_reported_late_disk(t, slot) && peer_row_fresh(t, slot);
 }
 
 /* A ring without quorum lets other nodes pass a silent member.  A member that still answers has
@@ -193,12 +200,13 @@ facts_of(const struct totem *t, uint32_t slot, bool ring_yields)
 	const struct peer *peer = &t->peer[slot];
 	const bool yields = ring_yields && !keeps_its_place(t, slot);
 	const unsigned int joined = gather_joined(t, slot) ? FACT_JOINED : 0;
+	const bool is_starting = peer->row.unready && !has_reported_late_disk(t, slot);
 
 	if (peer->given_up != TOTEM_CAUSE_NONE || peer_is_ignored(t, slot))
 		return FACT_GONE;
 	if (waits_for_its_disk(t, slot) && !yields)
 		return FACT_MATE | verdicts_weigh(t, slot);
-	if (!nodebits_has(&t->ours->set, slot) || peer->row.unready)
+	if (!nodebits_has(&t->ours->set, slot) || is_starting)
 		return peer->refused ? FACT_GONE
 		    : joined | (nodebits_has(&t->gather.foreign, slot) ? FACT_INVITED : 0);
 	if (yields || outdated_keeps_apart(t, slot) || report_keeps_apart(t, slot)
@@ -230,18 +238,29 @@ lacks_joins(const struct totem *t, uint32_t slot)
 	return t->now_ns >= peer->awaited_ns + probing_ns(t) && peer_grade(t, slot) == GRADE_PROMPT;
 }
 
+/* Each JOIN of such a member retracts the verdict on its silence, so it could block the ring for
+ * ever if it also lacks the commit messages. */
+static bool
+joins_without_answers(const struct totem *t, uint32_t slot)
+{
+	return nodebits_has(&t->gather.proposal, slot)
+	    && peer_was_long_silent(t, slot, t->peer[slot].row.received_ns);
+}
+
 /* A member that answers probes but does not join is excluded when its wait ends.  The evidence
  * makes our promises end at about that time too. */
 static void
 evidence_look(struct totem *t, struct nodebits unfit, uint64_t unfit_until_ns)
 {
-	struct nodebits members = { { 0, 0 } }, lacking = members;
+	struct nodebits members = { { 0, 0 } }, lacking = members, mute = members;
 
 	nodebits_add(&members, SELF);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!nodebits_has(&t->ours->set, slot) || !missing_concerns(t, slot))
 			continue;
 		nodebits_add(&members, slot);
+		if (joins_without_answers(t, slot))
+			nodebits_add(&mute, slot);
 		if (!nodebits_has(&t->gather.expected, slot) || !peer_is_sound(t, slot))
 			continue;
 		if (waits_for_its_disk(t, slot))
@@ -251,6 +270,8 @@ evidence_look(struct totem *t, struct nodebits unfit, uint64_t unfit_until_ns)
 	}
 	if (!nodebits_empty(&lacking))
 		missing_observe(t, MISSING_JOIN, lacking, members, unfit_until_ns);
+	if (!nodebits_empty(&mute))
+		missing_observe(t, MISSING_ANSWER, mute, members, t->now_ns);
 }
 
 /* Our JOINs name the expected nodes, because the representative may be new and not wait for them.
