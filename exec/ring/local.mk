@@ -5,6 +5,7 @@ libcore_la_SOURCES += exec/ring/holders_file.c exec/ring/holders_file.h
 corosync_SOURCES += exec/ring/promises.c exec/ring/promises.h exec/ring/shell.c exec/ring/shell.h \
 	exec/ring/shell_links.c exec/ring/shell_dump.c exec/ring/shell_internal.h \
 	exec/ring/shell_leave.c exec/ring/shell_lists.c exec/ring/shell_log.c \
+	exec/ring/shell_log_missing.c \
 	exec/ring/shell_nodes.c exec/ring/shell_port.c exec/ring/shell_record.c \
 	exec/ring/shell_sealing.c
 corosync_SOURCES += exec/ring/shell_paths.c exec/ring/shell_storage.c

@@ -205,6 +205,10 @@ void shell_log(const struct shell *shell, const char *subsystem, int priority, c
 void shell_log_named(const struct shell *shell, int priority, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* shell_log_missing.c */
+void shell_missing_text(const struct shell *shell, const struct totem_output *output,
+    struct text *line);
+
 /* shell_log.c */
 /* True: it is a regular configuration, and it was logged. */
 bool shell_log_configuration(struct shell *shell, const struct totem_configuration *config);

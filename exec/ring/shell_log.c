@@ -415,16 +415,6 @@ refused_text(const struct shell *shell, const struct totem_output *output, const
 		    output->node, source, shell->config.totem.node_id);
 }
 
-/* With transport udp, messages travel by multicast and the token by unicast. */
-static void
-lost_add(struct text *line, const struct shell *shell, const char *path)
-{
-	text_add(line, " Are large frames lost on %s? See netmtu and the path's MTU.", path);
-	if (shell_net_config(shell)->kind == NET_UDP && !shell_net_config(shell)->broadcast)
-		text_add(line, " Or does a switch not forward multicast there? Switches with IGMP"
-		    " snooping need a querier. With transport: udpu no multicast is needed.");
-}
-
 static void
 slow_text(const struct totem_output *output, struct text *line)
 {
@@ -496,41 +486,11 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		condemned_text(shell, output->node, (enum totem_cause) output->value, line);
 		break;
 	case TOTEM_NOTICE_FAILED_TO_RECEIVE:
-		text_add(line, "FAILED TO RECEIVE: some messages do not reach node %" PRIu32
-		    ", although the token does. The ring continues without it for %" PRIu64
-		    " s, or until its corosync is restarted.", output->node,
-		    output->value / SEC_NS);
-		lost_add(line, shell, "its path");
-		break;
 	case TOTEM_NOTICE_NOT_RECEIVED:
-		text_add(line, "FAILED TO RECEIVE: some messages of this node reach no other node,"
-		    " although the token does.");
-		if (output->value == 0)
-			text_add(line, " The other nodes continue without it for a while.");
-		else
-			text_add(line, " This node leaves the ring for %" PRIu64 " s, or until its"
-			    " corosync is restarted.", output->value / SEC_NS);
-		lost_add(line, shell, "this node's path");
-		break;
 	case TOTEM_NOTICE_NOT_SENT:
-		text_add(line, "FAILED TO RECEIVE: some messages of node %" PRIu32 " reach no other"
-		    " node, although it answers probes. The ring continues without it for %" PRIu64
-		    " s, or until its corosync is restarted.", output->node,
-		    output->value / SEC_NS);
-		lost_add(line, shell, "its path");
-		break;
 	case TOTEM_NOTICE_ACCUSED:
-		text_add(line, "FAILED TO RECEIVE: node %" PRIu32 " reports that some messages do"
-		    " not reach this node. The other nodes continue without it for a while.",
-		    output->node);
-		lost_add(line, shell, "this node's path");
-		break;
 	case TOTEM_NOTICE_PARTED:
-		text_add(line, "FAILED TO RECEIVE: node %" PRIu32 " excludes members that some"
-		    " messages do not reach. These messages do not reach this node either, so it"
-		    " continues with those members for %" PRIu64 " s.", output->node,
-		    output->value / SEC_NS);
-		lost_add(line, shell, "the path between two parts of the network");
+		shell_missing_text(shell, output, line);
 		break;
 	case TOTEM_NOTICE_PARTIAL:
 	case TOTEM_NOTICE_LOSSY:

@@ -347,7 +347,9 @@ totem_reserved(struct totem *t, uint64_t now_ns, uint64_t ring_seq)
 	input_begin(t, now_ns);
 	if (ring_seq > t->ring_seq_reserved)
 		t->ring_seq_reserved = ring_seq;
-	if (!was_ready && commit_ready(t))
+	if (!commit_ready(t))
+		gather_on_write(t);
+	else if (!was_ready)
 		gather_ready(t);
 	input_end(t);
 }

@@ -135,6 +135,7 @@ test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shel
 	exec/ring/shell_names.c
 test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c \
+	exec/ring/shell_log_missing.c \
 	exec/ring/shell_paths.c exec/ring/shell_names.c exec/ring/shell_health.c \
 	exec/ring/shell_rules.c
 test_unit_test_shell_log_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=totem_peer,--wrap=totem_path

@@ -110,6 +110,7 @@ void missing_observe(struct totem *t, enum missing_kind kind, struct nodebits la
     struct nodebits members, uint64_t earliest_ns);
 void missing_observe_node(struct totem *t, uint32_t slot, enum missing_kind kind,
     uint64_t earliest_ns);
+void missing_on_written(struct totem *t, uint32_t slot);	/* Its JOINs are complete again. */
 uint64_t missing_since_ns(const struct totem *t, uint32_t slot);	/* now, without evidence */
 
 /* receipt.c */

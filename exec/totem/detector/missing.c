@@ -114,7 +114,20 @@ missing_deadline_ns(const struct totem *t, uint32_t slot)
 		return missing->earliest_ns;
 	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
 		return missing->earliest_ns;
-	return ns_later(missing->earliest_ns, missing->since_ns + stall_span_ns(t));
+	return ns_later(missing->earliest_ns,
+	    ns_later(missing->since_ns, missing->written_ns) + stall_span_ns(t));
+}
+
+/* A node that starts during a write makes a second one necessary, which gets its own deadline.  A
+ * third does not, or a node that keeps restarting could block the ring for ever. */
+void
+missing_on_written(struct totem *t, uint32_t slot)
+{
+	struct missing *missing = &t->watch[slot].missing;
+	const bool was_in_time = t->now_ns < missing->since_ns + t->timing.silence_ns;
+
+	if (missing_is_pending(t, slot) && missing->written_ns == 0 && was_in_time)
+		missing->written_ns = t->now_ns;
 }
 
 void

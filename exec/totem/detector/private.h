@@ -37,6 +37,7 @@ struct missing {		/* the evidence that one node blocks the ring (missing.c) */
 	enum missing_kind kind;
 	uint32_t observer_id;	/* the node from which the latest evidence comes */
 	uint64_t since_ns, seen_ns;	/* the first and the latest evidence */
+	uint64_t written_ns;	/* when its first disk write ended; or 0 */
 	uint64_t observed_ns;	/* the latest evidence that this node has found itself */
 	uint64_t earliest_ns;	/* No verdict comes sooner, however short the timeout is. */
 };

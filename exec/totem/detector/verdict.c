@@ -15,7 +15,8 @@ notice_of(const struct totem *t, uint32_t slot, enum totem_cause cause)
 	const struct peer *peer = &t->peer[slot];
 	const struct watch *watch = &t->watch[slot];
 
-	if (cause == TOTEM_CAUSE_COMMIT_FAILED)
+	/* Without the token no recovery ends, so the member also prevents each new ring. */
+	if (cause == TOTEM_CAUSE_COMMIT_FAILED || watch->missing.kind == MISSING_TOKEN)
 		return TOTEM_NOTICE_UNANSWERED;
 	return watch->missing.observer_id == peer->node_id ? TOTEM_NOTICE_NOT_SENT
 	    : TOTEM_NOTICE_FAILED_TO_RECEIVE;
@@ -131,7 +132,7 @@ verdicts_watch(struct totem *t)
 static void
 accusation_log(struct totem *t, uint32_t from)
 {
-	if (missing_is_pending(t, SELF))
+	if (missing_is_pending(t, SELF) && t->watch[SELF].missing.kind == MISSING_DATA)
 		totem_notify(t, TOTEM_NOTICE_NOT_RECEIVED, t->config.node_id, 0);
 	else
 		totem_notify(t, TOTEM_NOTICE_ACCUSED, t->peer[from].node_id, 0);

@@ -151,6 +151,8 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 		return;		/* a newer frame has overtaken this one */
 	before = peer->row;
 	row_fill(t, &peer->row, header, status);
+	if (before.unready && !peer->row.unready)
+		missing_on_written(t, slot);
 	if (!peer->row.collects && !(gathered && t->gather.collects))
 		bridges_on_status(t, slot);
 	if (status->ring_seq_max <= WIRE_RING_SEQ_HEARD_MAX)

@@ -144,6 +144,7 @@ void gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *
 void gather_evaluate(struct totem *t);
 /* evaluates the state and sends a JOIN as soon as possible */
 void gather_soon(struct totem *t);
+void gather_on_write(struct totem *t);
 void gather_ready(struct totem *t);	/* the next ring sequence is reserved */
 void gather_status_fill(struct totem *t, struct wire_status *status);
 
