@@ -101,6 +101,9 @@ blocks_commit(const struct totem *t, size_t index)
 
 	if (t->state != TOTEM_OPERATIONAL && t->state != TOTEM_GATHER)
 		return false;
+	/* A daemon that has restarted comes from no ring, so its term does not matter. */
+	if (t->peer[slot].incarnation != t->ours->member[index].incarnation)
+		return false;
 	return missing_concerns(t, slot) && t->peer[slot].row.ring.seq <= t->ours->id.seq
 	    && !nodebits_has(&t->bypass.apart, index);
 }

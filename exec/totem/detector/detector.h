@@ -111,6 +111,7 @@ void missing_observe(struct totem *t, enum missing_kind kind, struct nodebits la
 void missing_observe_node(struct totem *t, uint32_t slot, enum missing_kind kind,
     uint64_t earliest_ns);
 void missing_on_written(struct totem *t, uint32_t slot);	/* Its JOINs are complete again. */
+bool peer_is_newcomer(const struct totem *t, uint32_t slot);
 uint64_t missing_since_ns(const struct totem *t, uint32_t slot);	/* now, without evidence */
 
 /* receipt.c */

@@ -48,7 +48,7 @@ has_answered_since(const struct quorum_evidence *others, uint64_t since_ns)
 	return others->is_possible && others->answered_ns >= since_ns;
 }
 
-/* D5.  Whether it is too early to hold its grade against the member. */
+/* D5.  Whether the member's bad grade is still too new or too uncertain to count against it. */
 static bool
 has_grace(const struct stall_evidence *e, uint64_t now_ns)
 {
@@ -85,7 +85,8 @@ stall_due_ns(const struct stall_evidence *e)
 	return e->grade == GRADE_SILENT ? ns_later(earliest_ns, e->answer_due_ns) : earliest_ns;
 }
 
-/* D6.  Before the deadline, only a member that has paid for earlier stalls is excluded. */
+/* D6.  A member is excluded before the deadline if it has caused earlier stalls, and if those and
+ * the present one add up to a span. */
 static bool
 have_stalls_added_up(const struct stall_evidence *e, uint64_t now_ns)
 {

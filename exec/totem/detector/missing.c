@@ -90,15 +90,32 @@ missing_forget_all(struct totem *t)
 
 /* --- M2: the deadline --- */
 
-/* Such a node comes alone to join our ring, so it has no membership to lose. */
-static bool
-is_newcomer(const struct totem *t, uint32_t slot)
+/* A newcomer is outside our ring and has no ring with other nodes, so it has nothing to lose. */
+bool
+peer_is_newcomer(const struct totem *t, uint32_t slot)
 {
-	return !nodebits_has(&t->ours->set, slot)
-	    && nodebits_count(&t->peer[slot].row.ring_members) <= 1;
+	const struct row *row = &t->peer[slot].row;
+	/* The JOINs of a node that waits for its disk name its ring, but no members. */
+	const bool hides_members = row->unready && !wire_ring_id_none(&row->ring);
+
+	if (nodebits_has(&t->ours->set, slot) || hides_members)
+		return false;
+	return nodebits_count(&row->ring_members) <= 1;
 }
 
-/* Earlier releases excluded no member for the other kinds, so those have no shorter time. */
+/* Whether the evidence concerns a newcomer's merge.  Evidence on JOINs, reports, answers or the
+ * disk comes from the node's former ring, which gives it the whole span. */
+static bool
+blocks_its_merge(const struct totem *t, uint32_t slot)
+{
+	const enum missing_kind kind = t->watch[slot].missing.kind;
+
+	return peer_is_newcomer(t, slot)
+	    && (kind == MISSING_DATA || kind == MISSING_TOKEN || kind == MISSING_COMMIT);
+}
+
+/* A node that was recently in quarantine gets only the shortest wait for these kinds, as in earlier
+ * releases.  Those releases excluded no member for the remaining kinds. */
 static bool
 has_short_timeout(enum missing_kind kind)
 {
@@ -110,7 +127,7 @@ missing_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct missing *missing = &t->watch[slot].missing;
 
-	if (is_newcomer(t, slot))
+	if (blocks_its_merge(t, slot))
 		return missing->earliest_ns;
 	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
 		return missing->earliest_ns;
@@ -118,8 +135,9 @@ missing_deadline_ns(const struct totem *t, uint32_t slot)
 	    ns_later(missing->since_ns, missing->written_ns) + stall_span_ns(t));
 }
 
-/* A node that starts during a write makes a second one necessary, which gets its own deadline.  A
- * third does not, or a node that keeps restarting could block the ring for ever. */
+/* If another node starts while the member writes to its disk, the member must write again.  Its
+ * deadline then restarts, if the first write has ended within the failure timeout.  It restarts
+ * only once, or a node that keeps restarting could block the ring for ever. */
 void
 missing_on_written(struct totem *t, uint32_t slot)
 {
@@ -200,7 +218,7 @@ missing_judge(const struct totem *t, uint32_t slot)
 		    .kind = missing->kind, .observer_id = missing->observer_id,
 		    .is_own_report = missing->observer_id == t->peer[slot].node_id,
 		    .since_ns = missing->since_ns, .seen_ns = missing->seen_ns,
-		    .deadline_ns = deadline_ns, .is_newcomer = is_newcomer(t, slot),
+		    .deadline_ns = deadline_ns, .is_newcomer = blocks_its_merge(t, slot),
 		    .is_dispensable = missing_may_exclude(t, slot, deadline_ns) };
 	}
 	return exclusion_decide(&evidence);
@@ -219,7 +237,7 @@ static bool
 are_newcomers(const struct totem *t, struct nodebits nodes)
 {
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (nodebits_has(&nodes, slot) && !is_newcomer(t, slot))
+		if (nodebits_has(&nodes, slot) && !peer_is_newcomer(t, slot))
 			return false;
 	return true;
 }

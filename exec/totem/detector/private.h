@@ -141,6 +141,7 @@ uint64_t receipts_watch(struct totem *t);	/* Returns when the next round is due.
 
 /* verdict.c */
 void verdicts_watch(struct totem *t);
+void verdicts_respect(struct totem *t, uint32_t from);
 void verdicts_adopt(struct totem *t, uint32_t from);	/* in GATHER, from that peer's row */
 
 /* quarantine.c */

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Keeps a node outside for a while after it has harmed the ring, because it would do so again at
- * once.  Each further time costs the other members as much as the first, so the time doubles.
+ * once.  Each repetition harms the other members again, so it doubles the quarantine.
  */
 #include "exec/totem/detector/private.h"
 
@@ -46,7 +46,8 @@ quarantine_on_return(struct totem *t, uint32_t slot)
 		watch->quarantine_until_ns = ns_sooner(watch->quarantine_until_ns, t->now_ns);
 }
 
-/* M5.  A node that has never answered a probe cannot help to regain quorum. */
+/* M5.  Whether quorum can do without the node.  That is always so if its present daemon has never
+ * answered a probe, because such a node cannot help to regain quorum. */
 bool
 quarantine_is_affordable(const struct totem *t, uint32_t slot)
 {

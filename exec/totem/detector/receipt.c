@@ -60,6 +60,17 @@ receipt_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_re
 	(void) send_to_one(t, &control, t->peer[slot].node_id);
 }
 
+/* A bypassed member gets neither the token nor new frames, so it says nothing about a fault. */
+static struct nodebits
+circuit_members(const struct ring *ring)
+{
+	struct nodebits members = ring->set;
+
+	if (ring->out != WIRE_NOBODY && ring->out != ring->my_index)
+		nodebits_remove(&members, ring->slot[ring->out]);
+	return members;
+}
+
 /* --- data frames --- */
 
 static bool
@@ -80,6 +91,7 @@ frame_judge(struct totem *t)
 	const struct ring *ring = t->current;
 	const struct stuck *stuck = &t->order.stuck;
 	const uint32_t owner = peer_slot(t, stuck->owner);
+	const struct nodebits members = circuit_members(ring);
 	struct nodebits lacking = { { 0, 0 } };
 	uint64_t wait_ns = stuck->earliest_ns - stuck->since_ns;
 
@@ -92,12 +104,13 @@ frame_judge(struct totem *t)
 			nodebits_add(&lacking, ring->slot[i]);
 	}
 	/* With the bypass, the owner may have the frame and lack only its acknowledgement. */
-	if (nodebits_empty(&lacking) && owner != SELF && owner != NO_SLOT)
+	if (nodebits_empty(&lacking) && owner != SELF && owner != NO_SLOT
+	    && nodebits_has(&members, owner))
 		nodebits_add(&lacking, owner);
 	/* Earlier releases give a node whose frames reach no other node half as long again. */
-	if (nodebits_count(&lacking) + 1 == ring->member_count)
+	if (nodebits_count(&lacking) + 1 == nodebits_count(&members))
 		wait_ns += wait_ns / 2;
-	missing_observe(t, MISSING_DATA, lacking, ring->set, stuck->since_ns + wait_ns);
+	missing_observe(t, MISSING_DATA, lacking, members, stuck->since_ns + wait_ns);
 }
 
 /* --- the token --- */
@@ -124,7 +137,8 @@ successor(const struct totem *t)
 	return t->current->slot[ring_next(t->current)];
 }
 
-/* A member that is silent or loses probes explains a late token, and stall.c deals with it. */
+/* Whether the token is late although all members answer their probes.  If a member is silent or
+ * loses probes, stall.c deals with it. */
 static bool
 is_token_in_doubt(const struct totem *t)
 {
@@ -160,7 +174,7 @@ token_judge(struct totem *t)
 		nodebits_add(&lacking, ring->slot[i]);
 	}
 	if (t->now_ns <= t->watch[successor(t)].receipt.denied_ns + 2 * paced_ask_ns(t))
-		missing_observe(t, MISSING_TOKEN, lacking, ring->set, t->now_ns);
+		missing_observe(t, MISSING_TOKEN, lacking, circuit_members(ring), t->now_ns);
 }
 
 /* --- the rounds --- */
@@ -221,8 +235,9 @@ receipts_watch(struct totem *t)
 
 /* --- receiving --- */
 
-/* A node may report itself, and the other nodes on its side of the fault.  Any other report counts
- * only from a healthy sender.  Nodes that are reported together do not act against each other. */
+/* We believe a sender's report about itself.  A report about another node counts only if the sender
+ * is sound, and if any current evidence against the sender comes from the sender itself.  We ignore
+ * a sender that has recently reported us, so that nodes which are excluded together stay united. */
 static bool
 is_believed(const struct totem *t, uint32_t from, uint32_t slot)
 {

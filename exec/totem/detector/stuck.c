@@ -53,7 +53,8 @@ is_recovery_too_long(const struct totem *t)
 	    && could_have_quorum(t, (struct side) { .without = slot });
 }
 
-/* All earlier evidence is void once the programs' messages reach all members again. */
+/* Starts to watch the token's present aru.  If the programs' messages reach all members again, all
+ * earlier evidence is discarded. */
 static void
 place_note(struct totem *t, const struct wire_token *token)
 {
@@ -67,7 +68,8 @@ place_note(struct totem *t, const struct wire_token *token)
 		missing_forget_all(t);
 }
 
-/* While the token was held up, a member whose fault has ended could not ask for the frame. */
+/* Counts a rotation in which the aru has not moved.  A late token restarts `steady_rounds`, because
+ * a member whose fault has ended needs the token to ask for the frame. */
 static void
 round_count(struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
@@ -150,10 +152,13 @@ stuck_adopt(struct totem *t, uint32_t from)
 	struct nodebits mates = t->gather.mates;
 
 	cs_assert(t->state == TOTEM_GATHER);
-	if (row->state != TOTEM_GATHER || row->epoch <= t->peer[from].committed_epoch
-	    || !nodebits_has(&mates, from) || is_from_a_later_ring(t, row))
+	if (row->state != TOTEM_GATHER || row->epoch <= t->peer[from].committed_epoch)
 		return;
-	/* An earlier release that has left since does not decide which rules the others used. */
+	if (t->ours->member_count <= 1)
+		verdicts_respect(t, from);
+	if (!nodebits_has(&mates, from) || is_from_a_later_ring(t, row))
+		return;
+	/* The daemons that have ended do not count when we choose between old and new rules. */
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (t->peer[slot].ended)
 			nodebits_remove(&mates, slot);

@@ -69,7 +69,7 @@ stall_penalise(struct totem *t, uint32_t slot, bool is_lossy)
 		answers_distrust(&t->peer[slot].paths.answers);
 }
 
-/* This ends the ring that the node was in, or shortens the gathering. */
+/* Declares the node failed.  That ends a ring which contains it, or shortens the gathering. */
 static void
 failure_declare(struct totem *t, uint32_t slot, const struct exclusion *why)
 {
@@ -166,5 +166,25 @@ verdicts_adopt(struct totem *t, uint32_t from)
 		why = exclusion_adopt(t->peer[from].node_id, nodebits_has(&row->accused, slot)
 		    ? TOTEM_CAUSE_FAILED_TO_RECEIVE : TOTEM_CAUSE_COMMIT_FAILED);
 		member_exclude(t, slot, &why);
+	}
+}
+
+/* A node that comes alone while a ring excludes a member must not side with that member.  It has
+ * no evidence of its own, so it ignores the member only while the accusation is repeated. */
+void
+verdicts_respect(struct totem *t, uint32_t from)
+{
+	const struct row *row = &t->peer[from].row;
+	const struct nodebits named = nodebits_or(row->accused, row->unanswered);
+	const struct nodebits excluded = nodebits_and(named, row->ring_members);
+
+	if (nodebits_has(&named, SELF) || peer_is_ignored(t, from))
+		return;
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const bool is_current = t->peer[from].level >= TOTEM_LEVEL_VERDICT
+		    && t->peer[slot].level >= TOTEM_LEVEL_VERDICT;
+
+		if (is_current && nodebits_has(&excluded, slot))
+			t->watch[slot].retry_ns = t->now_ns + RETRY_NS;
 	}
 }

@@ -170,7 +170,7 @@ has_reported_late_disk(const struct totem *t, uint32_t slot)
 	    && row->ring.seq <= t->ours->id.seq;
 }
 
-/* If its JOINs no longer arrive, the member has the time of any member that is not heard. */
+/* Whether the member still reports a late disk.  If its JOINs stop, it gets the usual wait. */
 static bool
 waits_for_its_disk(const struct totem *t, uint32_t slot)
 {
@@ -238,8 +238,8 @@ lacks_joins(const struct totem *t, uint32_t slot)
 	return t->now_ns >= peer->awaited_ns + probing_ns(t) && peer_grade(t, slot) == GRADE_PROMPT;
 }
 
-/* Each JOIN of such a member retracts the verdict on its silence, so it could block the ring for
- * ever if it also lacks the commit messages. */
+/* Whether a silent member still sends JOINs.  Each JOIN retracts the verdict on its silence, so the
+ * member could block the ring for ever if it also lacks the commit messages. */
 static bool
 joins_without_answers(const struct totem *t, uint32_t slot)
 {
