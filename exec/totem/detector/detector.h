@@ -38,6 +38,7 @@ struct stall {
 struct missing_summary {	/* of all nodes */
 	bool has_evidence;
 	bool limits;		/* A member gets no full promise. */
+	bool is_undecided;	/* A node that blocks the ring is needed for quorum. */
 };
 
 struct receipts {

@@ -85,7 +85,7 @@ missing_forget_all(struct totem *t)
 	/* M4.  The withheld promises follow at once, because the next fault may be near. */
 	if (t->missing.limits)
 		t->timer[TIMER_WATCH] = t->now_ns;
-	t->missing.has_evidence = t->missing.limits = false;
+	t->missing = (struct missing_summary) { .has_evidence = false };
 }
 
 /* --- M2: the deadline --- */
@@ -126,13 +126,14 @@ uint64_t
 missing_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct missing *missing = &t->watch[slot].missing;
+	const uint64_t from_ns = ns_later(missing->since_ns,
+	    ns_later(missing->written_ns, missing->needed_ns));
 
 	if (blocks_its_merge(t, slot))
 		return missing->earliest_ns;
 	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
-		return missing->earliest_ns;
-	return ns_later(missing->earliest_ns,
-	    ns_later(missing->since_ns, missing->written_ns) + stall_span_ns(t));
+		return ns_later(missing->earliest_ns, missing->needed_ns + probing_ns(t));
+	return ns_later(missing->earliest_ns, from_ns + stall_span_ns(t));
 }
 
 /* If another node starts while the member writes to its disk, the member must write again.  Its
@@ -154,8 +155,10 @@ missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
 	struct missing *missing = &t->watch[slot].missing;
 
 	cs_assert(evidence->since_ns <= t->now_ns && evidence->kind < MISSING_KIND_COUNT);
+	/* A node that joins cannot know for how long the other ring has needed that member. */
 	if (!missing_is_pending(t, slot))
-		*missing = (struct missing) { .since_ns = NEVER, .earliest_ns = NEVER };
+		*missing = (struct missing) { .since_ns = NEVER, .earliest_ns = NEVER,
+		    .needed_ns = nodebits_has(&t->ours->set, slot) ? 0 : t->now_ns };
 	/* Once the shortest wait has passed, another attempt does not restart it. */
 	if (missing->earliest_ns > missing->seen_ns)
 		missing->earliest_ns = evidence->earliest_ns;
@@ -180,6 +183,25 @@ can_do_without(const struct totem *t, struct nodebits nodes, uint64_t answered_n
 	return t->stall.expected_votes == 0 || could_have_quorum(t, rest);
 }
 
+/* Returns the nodes of the ring that runs or forms.  A gathering has those of the last attempt. */
+static struct nodebits
+participants(const struct totem *t)
+{
+	if (t->state == TOTEM_GATHER)
+		return nodebits_or(t->gather.mates, t->gather.proposal);
+	return t->state == TOTEM_OPERATIONAL ? t->ours->set : t->forming->set;
+}
+
+/* A node outside the ring does not count, because it has seen nothing of the fault.  In a ring of
+ * two it would otherwise take the side of whichever member has noticed the fault. */
+static bool
+ring_can_do_without(const struct totem *t, struct nodebits nodes, uint64_t answered_ns)
+{
+	const struct nodebits outside = nodebits_minus(ALL_SLOTS, participants(t));
+
+	return can_do_without(t, nodebits_or(nodes, outside), answered_ns);
+}
+
 /* A node outside the ring may answer probes although its disk hangs or its JOINs are lost. */
 static bool
 cannot_join(const struct totem *t, uint32_t slot)
@@ -189,20 +211,43 @@ cannot_join(const struct totem *t, uint32_t slot)
 	return !peer_row_fresh(t, slot) || !nodebits_has(&t->peer[slot].row.hears, SELF);
 }
 
-/* The nodes that block the ring now cannot help to form the next one.  The others count only if
- * they have answered since `answered_ns`. */
+/* Returns this peer and all others that block the ring now, or could not join the next one. */
+static struct nodebits
+useless_nodes(const struct totem *t, uint32_t slot)
+{
+	struct nodebits useless = { { 0, 0 } };
+
+	cs_assert(slot != SELF);
+	for (uint32_t other = 1; other < t->peer_count; other++)
+		if (other == slot || missing_is_current(t, other) || cannot_join(t, other))
+			nodebits_add(&useless, other);
+	return useless;
+}
+
+/* The remaining members count only if they have answered since `answered_ns`. */
 bool
 missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns)
 {
-	struct nodebits faulty = { { 0, 0 } };
+	return !missing_is_current(t, SELF)
+	    && ring_can_do_without(t, useless_nodes(t, slot), answered_ns);
+}
 
-	cs_assert(slot != SELF);
-	if (missing_is_current(t, SELF))
-		return false;
-	for (uint32_t other = 1; other < t->peer_count; other++)
-		if (other == slot || missing_is_current(t, other) || cannot_join(t, other))
-			nodebits_add(&faulty, other);
-	return can_do_without(t, faulty, answered_ns);
+bool
+missing_may_keep_out(const struct totem *t, uint32_t slot)
+{
+	return !missing_is_current(t, SELF)
+	    && can_do_without(t, useless_nodes(t, slot), /* answered_ns= */ 0);
+}
+
+uint32_t
+missing_helper(const struct totem *t)
+{
+	const struct nodebits inside = participants(t);
+
+	for (uint32_t slot = 1; slot < t->peer_count && t->missing.is_undecided; slot++)
+		if (!nodebits_has(&inside, slot) && peer_is_sound(t, slot) && peer_mutual(t, slot))
+			return slot;
+	return NO_SLOT;
 }
 
 struct exclusion
@@ -250,7 +295,8 @@ is_own_fault(const struct totem *t, struct nodebits lacking, size_t member_count
 
 	if (2 * count != member_count)
 		return 2 * count > member_count;
-	return !are_newcomers(t, lacking) && !can_do_without(t, lacking, /* answered_ns= */ 0);
+	return !are_newcomers(t, lacking)
+	    && !ring_can_do_without(t, lacking, /* answered_ns= */ 0);
 }
 
 void
@@ -286,6 +332,14 @@ missing_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 	return missing_may_exclude(t, slot, /* answered_ns= */ 0) ? left_ns : length;
 }
 
+static bool
+is_pair(const struct totem *t)
+{
+	const struct nodebits inside = participants(t);
+
+	return nodebits_count(&inside) == 2;
+}
+
 void
 missing_look(struct totem *t)
 {
@@ -294,11 +348,18 @@ missing_look(struct totem *t)
 	if (!t->missing.has_evidence)
 		return;
 	t->missing.limits = false;
+	t->missing.is_undecided = missing_is_current(t, SELF) && is_pair(t);
 	for (uint32_t slot = SELF; slot < t->peer_count; slot++) {
 		const uint64_t length = t->peer[slot].lease.promised_ns;
 
 		is_pending |= missing_is_pending(t, slot);
-		if (slot != SELF && peer_is_member(t, slot))
+		if (slot == SELF || !missing_is_pending(t, slot))
+			continue;
+		if (!missing_may_exclude(t, slot, /* answered_ns= */ 0)) {
+			t->watch[slot].missing.needed_ns = t->now_ns;
+			t->missing.is_undecided = true;
+		}
+		if (peer_is_member(t, slot))
 			t->missing.limits |= missing_promise_ns(t, slot, length) < length;
 	}
 	if (!is_pending)

@@ -38,6 +38,7 @@ struct missing {		/* the evidence that one node blocks the ring (missing.c) */
 	uint32_t observer_id;	/* the node from which the latest evidence comes */
 	uint64_t since_ns, seen_ns;	/* the first and the latest evidence */
 	uint64_t written_ns;	/* when its first disk write ended; or 0 */
+	uint64_t needed_ns;	/* when the ring last needed the node for quorum; or 0 */
 	uint64_t observed_ns;	/* the latest evidence that this node has found itself */
 	uint64_t earliest_ns;	/* No verdict comes sooner, however short the timeout is. */
 };
@@ -131,6 +132,9 @@ void missing_forget(struct totem *t, uint32_t slot);
 void missing_forget_all(struct totem *t);
 void missing_look(struct totem *t);
 uint64_t missing_deadline_ns(const struct totem *t, uint32_t slot);
+bool missing_may_keep_out(const struct totem *t, uint32_t slot);
+/* Returns a node outside the ring that could help to decide a fault; or NO_SLOT. */
+uint32_t missing_helper(const struct totem *t);
 bool missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns);
 struct exclusion missing_judge(const struct totem *t, uint32_t slot);
 /* Returns the part of that length which we may promise now. */

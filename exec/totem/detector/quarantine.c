@@ -53,7 +53,7 @@ quarantine_is_affordable(const struct totem *t, uint32_t slot)
 {
 	const bool has_answered = t->peer[slot].paths.answers.trip_until_ns != 0;
 
-	return !has_answered || missing_may_exclude(t, slot, /* answered_ns= */ 0);
+	return !has_answered || missing_may_keep_out(t, slot);
 }
 
 bool

@@ -103,6 +103,22 @@ ring_throttle(struct totem *t)
 	    : ns_later(stuck->since_ns + HALVES * HALF_SLOW_NS, t->now_ns + HALF_NS);
 }
 
+/* No node can join during a recovery.  If the members cannot exclude the one that blocks it, a
+ * further node may give them the votes, and shows which member is at fault. */
+static void
+helper_invite(struct totem *t)
+{
+	uint32_t slot;
+
+	if (t->state != TOTEM_RECOVERY || !t->order.stuck.brakes)
+		return;
+	slot = missing_helper(t);
+	if (slot == NO_SLOT)
+		return;
+	gather_begin(t, TOTEM_CAUSE_JOIN, t->peer[slot].node_id);
+	nodebits_add(&t->gather.foreign, slot);
+}
+
 void
 stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
@@ -133,6 +149,7 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 		ring_throttle(t);
 	else
 		stuck_mixed_judge(t, ring, owner);
+	helper_invite(t);
 }
 
 /* The sender's ring is later than any that this node has had or has begun to form.  After a pause,
