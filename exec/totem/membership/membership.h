@@ -212,7 +212,14 @@ void merge_beacon_timer(struct totem *t);
 void merge_beacon_to(struct totem *t, uint32_t slot);
 void merge_consider(struct totem *t, uint32_t slot);
 
+/* unanswered.c */
+void unanswered_look(struct totem *t);
+void unanswered_observe(struct totem *t);
+uint64_t unanswered_limit_ns(struct totem *t);	/* the shortest wait for an answer */
+bool unanswered_has_no_deadline(const struct totem *t, uint32_t slot);
+
 /* commit.c */
+#define COMMIT_RESEND_MAX_NS	(50 * MS_NS)
 void commit_begin(struct totem *t);	/* representative: all agree on the members */
 void commit_timer(struct totem *t);
 /* after a return to GATHER: finds members that do not answer */
