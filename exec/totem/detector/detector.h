@@ -88,8 +88,8 @@ struct side {			/* this node and the sound peers that count against `without` */
 
 uint64_t probing_ns(const struct totem *t);
 enum grade peer_grade(const struct totem *t, uint32_t slot);
-/* Whether the peer is silent, and had already missed several probes at that time. */
-bool peer_was_long_silent(const struct totem *t, uint32_t slot, uint64_t at_ns);
+/* Whether the peer is silent, and had already been so for `for_ns` at that time. */
+bool peer_was_silent_at(const struct totem *t, uint32_t slot, uint64_t at_ns, uint64_t for_ns);
 bool peer_is_sound(const struct totem *t, uint32_t slot);
 bool could_have_quorum(const struct totem *t, struct side side);
 uint64_t peers_votes(const struct totem *t, struct nodebits set);

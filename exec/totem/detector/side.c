@@ -58,9 +58,9 @@ peer_grade(const struct totem *t, uint32_t slot)
 }
 
 bool
-peer_was_long_silent(const struct totem *t, uint32_t slot, uint64_t at_ns)
+peer_was_silent_at(const struct totem *t, uint32_t slot, uint64_t at_ns, uint64_t for_ns)
 {
-	return peer_grade(t, slot) == GRADE_SILENT && at_ns > peer_due_ns(t, slot) + probing_ns(t);
+	return peer_grade(t, slot) == GRADE_SILENT && at_ns > peer_sound_ns(t, slot) + for_ns;
 }
 
 bool

@@ -111,7 +111,7 @@ is_answered_by_nobody(const struct totem *t)
 			continue;
 		if (!nodebits_has(&t->commit.waiting, slot) || row_is_overdue(t, row))
 			return false;
-		if (!peer_was_long_silent(t, slot, row->received_ns))
+		if (!peer_was_silent_at(t, slot, row->received_ns, 2 * probing_ns(t)))
 			return false;
 	}
 	return t->forming->member_count > 2;

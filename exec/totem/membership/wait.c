@@ -243,8 +243,8 @@ lacks_joins(const struct totem *t, uint32_t slot)
 static bool
 joins_without_answers(const struct totem *t, uint32_t slot)
 {
-	return nodebits_has(&t->gather.proposal, slot)
-	    && peer_was_long_silent(t, slot, t->peer[slot].row.received_ns);
+	return nodebits_has(&t->gather.proposal, slot) && peer_was_silent_at(t, slot,
+	    t->peer[slot].row.received_ns, totem_verdict_ns(&t->timing) + probing_ns(t));
 }
 
 /* A member that answers probes but does not join is excluded when its wait ends.  The evidence
