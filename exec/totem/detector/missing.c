@@ -133,6 +133,9 @@ missing_deadline_ns(const struct totem *t, uint32_t slot)
 		return missing->earliest_ns;
 	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
 		return ns_later(missing->earliest_ns, missing->needed_ns + probing_ns(t));
+	/* A new ring or a longer recovery may bring the token back, so both are tried first. */
+	if (missing->kind == MISSING_TOKEN)
+		return from_ns + ns_later(stall_span_ns(t), t->timing.token_ns + QUICK_NS);
 	return ns_later(missing->earliest_ns, from_ns + stall_span_ns(t));
 }
 

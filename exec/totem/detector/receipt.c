@@ -164,9 +164,6 @@ static void
 token_judge(struct totem *t)
 {
 	const struct ring *ring = t->current;
-	/* A new ring may cure the fault, so no verdict precedes the token timeout. */
-	const uint64_t earliest_ns = t->state == TOTEM_RECOVERY ? t->now_ns
-	    : t->order.passed_ns + detector_token_wait_ns(t) + QUICK_NS;
 	struct nodebits lacking = { { 0, 0 } };
 
 	for (size_t i = 0; i < ring->member_count; i++) {
@@ -177,7 +174,7 @@ token_judge(struct totem *t)
 		nodebits_add(&lacking, ring->slot[i]);
 	}
 	if (t->now_ns <= t->watch[successor(t)].receipt.denied_ns + 2 * paced_ask_ns(t))
-		missing_observe(t, MISSING_TOKEN, lacking, circuit_members(ring), earliest_ns);
+		missing_observe(t, MISSING_TOKEN, lacking, circuit_members(ring), t->now_ns);
 }
 
 /* --- the rounds --- */
