@@ -124,10 +124,10 @@ for text in 'V11 total order: a' 'V9 atomicity: a' 'quorum: two sides' 'abort: a
 	ok "no rule makes \"$text\" known" counts groups.1 1 1
 done
 
-# The name "bounds" selects four sweeps, and bounds.scripts, for which both seeds are new.
+# The name "bounds" selects four sweeps with rules.  Both seeds are new for its other two steps.
 printf 'seed %s: VIOLATED %s (details)\n' 1 "$wait" 2 "$wait" 2 "$exclusion" > report
 echo '2 of 100 seeds failed' >> report
-ok "a day is known only if all its violations are" counts bounds 4 6
+ok "a day is known only if all its violations are" counts bounds 4 8
 printf 'dir/a.day, draw %s: VIOLATED %s (details)\n' 1 "$wait" 2 "$wait" > report
 echo '2 runs of 1 scripts failed' >> report
 ok "a script is known only with its listed draws" counts bounds.scripts 1 1
