@@ -172,7 +172,7 @@ force_last_pacemaker()
 force_unseen_node()
 {
 	cluster_provide three managed && on_nodes systemctl stop pacemaker && disturb_stopped &&
-		override startup-fencing "fences n2" start n1 &&
+		override startup-fencing "would fence n2" start n1 &&
 		comes grep -q "n2 off" "$work/events"
 }
 
