@@ -196,8 +196,11 @@ class Plans(unittest.TestCase):
                                  pacemaker_names=known))
         join = Join(plan, {1: self.hosts[1]})
         join.file = file("other")
-        with self.assertRaisesRegex(Failure, "(?s)renames n2 to other.*--accept renamed-node"):
-            join.check(plan, plan.state)
+        join.starting, join.managers = join.hosts, [1]
+        join.files[1].difference.return_value = None
+        for change in {"is_member": False}, {"manages": False}:
+            with self.assertRaisesRegex(Failure, "(?s)renames n2 to other.*--accept renamed-node"):
+                join.check(plan, plan.state.changed([1], **change))
         self.assertEqual(renamings(known, file("N2")), [])
         with self.assertRaisesRegex(Failure, "renames n2 to other"):
             renaming_check(plan, file("n2"), file("other"))

@@ -131,7 +131,10 @@ class Join(Step):
                          next((found[0] for found in fallback_names.unloaded(pending)), None))
 
     def _list_check(self, plan: Plan, before: Picture) -> None:
-        """The command does not reach a member that its file lacks, so that one is no peer."""
+        """Refuses a start with a node list that lacks a running member.
+
+        The command connects only to listed nodes, so _file_check() never sees an unlisted member.
+        """
         unlisted = [number for number in before.members if number not in self.file.votes]
         with plan.options.checking(Check.NOT_LOADED):
             if unlisted and self.file.has_list:
@@ -180,8 +183,9 @@ class Join(Step):
                     raise Failure(f"{name} runs outside the cluster, with other settings than "
                                   f"its file. Run: {plan.cluster.options.line('restart', name)}")
         equal_check([self.files[number] for number in joining])
-        # A reload may have passed a new name to the daemons, but never to Pacemaker.
-        _renamings_refuse(plan, renamings(plan.state.pacemaker_names, self.file))
+        if joining or any(not before.machines[number].manages for number in self.managers):
+            # A reload may have passed a new name to the daemons, but never to Pacemaker.
+            _renamings_refuse(plan, renamings(plan.state.pacemaker_names, self.file))
         if joining and not self._peers(plan):
             self._list_check(plan, before)
         for number in joining:
