@@ -26,7 +26,10 @@ class Denial(NamedTuple):
 
 
 def denial_find(errors: str) -> Denial | None:
-    """The errors of a login may begin with the banner of the host."""
+    """Returns the last line in which ssh or sudo denies the login, with its remedy.
+
+    The search runs backwards, because the output may begin with the banner of the host.
+    """
     for line in reversed(errors.splitlines()):
         for pattern, remedy in REMEDIES.items():
             if re.search(pattern, line) and not line.startswith("debug"):

@@ -138,7 +138,11 @@ class Picture:
 
 
 class Danger(NamedTuple):
-    """The kind tells it from the others.  Without a check it is mild, and is never refused."""
+    """A harm that threatens the cluster, with the text that describes it to the user.
+
+    Two dangers of the same `kind` count as the same harm.  `check` names the refusal.  A danger
+    without a check is mild, and never causes a refusal.
+    """
 
     kind: str
     text: str

@@ -108,7 +108,11 @@ def _daemon_uid() -> int:
 
 
 def _key_owner(file: Path) -> Owner | None:
-    """A third user who could read the old key must not get the new one."""
+    """Returns the owner for a new key in this file, or None if the file is missing.
+
+    The old owner stays if that is root or the agent's user.  In all other cases the daemon's user
+    gets the file, so that an unrelated account cannot read the new key.
+    """
     old = owner_of(file)
     if not old or old.uid in (0, os.geteuid()):
         return old

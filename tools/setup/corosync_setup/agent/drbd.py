@@ -15,7 +15,11 @@ MODULE = "/sys/module/drbd"
 
 
 def report() -> dict[str, str]:
-    """DRBD 8.4 and 9 both have this command.  It would load a missing module, so that is tested."""
+    """Returns the output of `drbdsetup events2` or its error, and nothing on a host without DRBD.
+
+    DRBD 8.4 and 9 both have events2.  drbdsetup would load a missing kernel module, so the
+    function first tests that the module is loaded.
+    """
     if not (os.path.exists(MODULE) and shutil.which("drbdsetup")):
         return {}
     try:

@@ -34,7 +34,10 @@ def _owner() -> Owner | None:
 
 
 def _read() -> dict[str, Any] | None:
-    """Returns None if the group is missing, which comes with Pacemaker's package."""
+    """Returns the key and its predecessor, and whether the key has the right owner and mode.
+
+    The result is None without the group haclient, which means that Pacemaker is not installed.
+    """
     if not (owner := _owner()):
         return None
     file, old_file = _files()

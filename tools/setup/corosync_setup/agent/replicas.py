@@ -15,7 +15,10 @@ from ..common.programs import command, must
 
 
 def survey() -> Any:
-    """The first releases and Corosync 3 lack the tool."""
+    """Returns the replica groups that corosync-replicatool reports.
+
+    The list is empty without that program, which the first releases and Corosync 3 lack.
+    """
     if not shutil.which(REPLICA_TOOL):
         return []
     return json.loads(must(REPLICA_TOOL, "status", "--json", "--timeout=5"))["groups"]

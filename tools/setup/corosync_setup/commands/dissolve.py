@@ -22,7 +22,10 @@ def last_file(cluster: Cluster, host: Host) -> Settings | None:
 
 
 def _unlisted_check(cluster: Cluster, hosts: list[Host]) -> None:
-    """An older file may have replaced the one with which a member has joined."""
+    """Refuses if the node list on disk lacks a running member, which would not be stopped.
+
+    That happens when an older corosync.conf is put back after a node was added.
+    """
     members = {number for numbers, _ in call_all(hosts, "status") for number in numbers}
     unlisted = sorted(members - {node.id for node in cluster.own.nodes})
     with cluster.options.checking(Check.PARTIAL_DISSOLVE):

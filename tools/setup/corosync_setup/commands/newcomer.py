@@ -29,7 +29,10 @@ class Newcomer:
     has_foreign_cib: bool
 
     def _start_obstacles(self) -> Iterator[str]:
-        """The addition has made the other checks of the command start."""
+        """Yields the reasons why a start of Pacemaker could get a node fenced or reset.
+
+        The command start also checks files, keys and paths, but add has done that already.
+        """
         state, number, name = self.plan.state, self.node.id, self.host.name
         guarded = [n for n, each in state.machines.items() if each.starts_sbd]
         if guarded and number not in guarded:

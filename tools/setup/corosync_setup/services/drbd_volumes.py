@@ -95,7 +95,10 @@ class Volume:
         return True
 
     def last_holders(self, leaving: Collection[str]) -> list[str]:
-        """Returns the leaving nodes with an UpToDate disk, unless another node has one too."""
+        """Returns the leaving nodes with an UpToDate disk, unless current data stays available.
+
+        The state UpToDate is not enough for a staying node, which must pass is_current().
+        """
         holders = [node for node in sorted(self.disks)
                    if node in leaving and self.disks[node].state == UP_TO_DATE]
         staying = self.disks.keys() - leaving

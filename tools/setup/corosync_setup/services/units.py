@@ -19,7 +19,10 @@ def active(host: Host) -> list[str]:
 
 
 def restarters_warn(hosts: Iterable[Host]) -> list[Host]:
-    """Returns the hosts that have such units.  Nothing shows whether a program would exit."""
+    """Warns of units whose automatic restart would start corosync again, and returns their hosts.
+
+    This is no refusal, because systemd cannot tell whether a program exits without the daemon.
+    """
     found = {host: names for host in hosts if (names := host.call("restart_restarters"))}
     for host, names in found.items():
         say(f"Warning: On {host.name}, systemd starts corosync again if one of these units exits "

@@ -12,7 +12,10 @@ USUAL_NOTE = "frames are encrypted with"
 
 
 def _of_daemon(found: Findings) -> Iterator[str]:
-    """An error is a problem already, and may quote a line with a secret."""
+    """Yields the warnings and notes of `corosync -t`.
+
+    Errors are omitted, because status reports them as problems, and their text may quote a secret.
+    """
     said = found.remarks()
     for report in said.reports if said else ():
         if not isinstance(report, dict) or report.get("kind") not in ("warning", "note"):
