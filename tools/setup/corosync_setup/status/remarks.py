@@ -6,6 +6,7 @@ from __future__ import annotations
 from typing import Iterator
 
 from ..findings import Findings
+from .unchecked import name_problems
 
 # The daemon notes this for each encrypted cluster.
 USUAL_NOTE = "frames are encrypted with"
@@ -26,7 +27,8 @@ def _of_daemon(found: Findings) -> Iterator[str]:
 
 def of_host(found: Findings) -> list[str]:
     """Returns sentences with {} in place of the node."""
-    remarks = [*_of_daemon(found)]
+    # The daemon's warnings would repeat a problem with names, and blame corosync.conf for it.
+    remarks = [] if name_problems(found) else [*_of_daemon(found)]
     if path := found.text("space"):
         remarks.insert(0, f"The file system of {path} is full on {{}}, so corosync cannot store "
                        "its state and its flight records.")
