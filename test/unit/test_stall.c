@@ -271,6 +271,27 @@ START_TEST(reload_waits_two_seconds_for_a_merge)
 }
 END_TEST
 
+/* The node may have recovered, so other nodes must not adopt the accusation in a later ring. */
+START_TEST(accusation_ends_with_its_ring)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
+	static struct wire_status status;
+
+	for (uint32_t slot = SELF; slot <= DEGRADED; slot++)
+		t->sorted[slot] = slot;
+	t->ring_seq_reserved = t->ring_seq_max + 1;
+	t->holders.answered = true;
+	t->peer[DEGRADED].given_up = TOTEM_CAUSE_FAILED_TO_RECEIVE;
+	nodebits_add(&t->gather.accused, DEGRADED);
+	gather_status_fill(t, &status);
+	ck_assert_uint_eq(status.entry[status.entry_count - 1].cause,
+	    TOTEM_CAUSE_FAILED_TO_RECEIVE);
+	nodebits_remove(&t->gather.accused, DEGRADED);
+	gather_status_fill(t, &status);
+	ck_assert_uint_eq(status.entry[status.entry_count - 1].cause, TOTEM_CAUSE_NONE);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -294,6 +315,7 @@ main(void)
 	tcase_add_test(tc, needed_node_leaves_quarantine);
 	tcase_add_test(tc, queued_answer_is_no_return);
 	tcase_add_test(tc, reload_waits_two_seconds_for_a_merge);
+	tcase_add_test(tc, accusation_ends_with_its_ring);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
