@@ -20,7 +20,8 @@ from corosync_setup.common.protocol import SURVEY_MARK  # noqa: E402
 from corosync_setup.status import command as status, verdict  # noqa: E402
 
 IDS = 1, 2, 3
-KEYS = "totem.crypto_hash (str) = sha256\nquorum.device.model (str) = net\n" + "".join(
+KEYS = "quorum.provider (str) = corosync_votequorum\n"
+KEYS += "totem.crypto_hash (str) = sha256\nquorum.device.model (str) = net\n" + "".join(
     f"nodelist.node.{n}.nodeid (u32) = {n}\nnodelist.node.{n}.name (str) = n{n}\n" for n in IDS)
 FILE = settings.Settings(mock.Mock(call=lambda *_: KEYS), "")
 PIECES = [*'[]{}",:\\-.e019 \n\r\0\udcff', "", "null", "NaN", "1e999", "9" * 5000, "[" * 5000]

@@ -264,6 +264,11 @@ class Advice(unittest.TestCase):
         self.assertRegex(said, "Loading the files would lead to this: .*two partitions")
         self.assertNotIn("corosync-setup sync", said)
 
+    def test_pacemaker_needs_a_quorum_provider(self) -> None:
+        self.assertRegex(Pair({"quorum.provider": ""}).with_both({}),
+                         "^(?!ok|OK).*no quorum provider, which Pacemaker needs")
+        self.assertNotIn("which Pacemaker needs", Pair({}).with_both({}))
+
     def test_stopped_services_are_started_by_the_command(self) -> None:
         pair, down = Pair({}), {"quorumtool": (1, ""), "cfgtool": (1, ""), "exe -v": (127, "")}
         self.assertIn("n2 has no daemon. Run: corosync-setup start n1 n2", pair.with_both(down))

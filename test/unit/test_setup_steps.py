@@ -207,6 +207,13 @@ class Plans(unittest.TestCase):
         for name in "n2", "other":
             renaming_check(plan, file("other"), file(name))
 
+    def test_pacemaker_does_not_start_without_a_quorum_provider(self):
+        plan = self.plan(picture(1, 2, 3))
+        join = Join(plan, {1: self.hosts[1]})
+        join.file, join.managers = MagicMock(nodes=[], has_provider=False), [1]
+        with self.assertRaisesRegex(Failure, "(?s)no quorum provider.*--accept no-provider"):
+            join.check(plan, plan.state.changed([1], manages=False))
+
     def test_a_node_that_returns_is_not_removed_unchecked(self):
         plan, load = self.plan(picture(1, 2)), Load({}, leavers=[3])
         del plan.hosts[3]

@@ -250,6 +250,10 @@ class Pacemaker21(Case):
             for state in idle, fence_devices:
                 self.assertRegex(self.verdict(state, [2]), "^warn: .*not checked.*Why")
 
+    def test_a_stop_that_the_simulation_cannot_complete_may_hang(self) -> None:
+        with patch.object(self, "forecast", return_value={"error": "Transition failed: x"}):
+            self.assertRegex(self.verdict(HEALTHY, [1]), "(?s)^refuse: .*may hang.*unmanaged")
+
     def test_the_last_promotable_instance(self) -> None:
         unscored = re.sub(r'(<node name="n2">\s*<attribute [^>]* value=)"5"', r'\1"-1"', HEALTHY)
         ban = '<bans><ban resource="db-clone" node="n2" weight="-1000000" promoted-only="true"/>'

@@ -53,6 +53,7 @@ class Check(Enum):
     OUTDATED_DAEMON = OVERRIDABLE, {"start"}, (
         "A daemon runs outside the cluster, with other settings than its file.")
     EDITED_FILE = OVERRIDABLE, JOIN, "corosync.conf has changed since the command checked it."
+    NO_PROVIDER = OVERRIDABLE, JOIN, "Pacemaker would start without a quorum provider."
     RENAMED_NODE = OVERRIDABLE, JOIN | RELOAD, "A node would get another name while Pacemaker runs."
     UNNAMED_NODE = OVERRIDABLE, RELOAD, (
         "An earlier edit changes the address on link 0 of a node without a name.")

@@ -25,6 +25,9 @@ PROGRAM_S = 60      # a replica reconnects, or its program starts again
 GIVEN_UP_S = 2      # Pacemaker can be idle for a moment before it reacts to a failure
 CURRENT_S = 2       # an older observation is repeated before a node leaves
 
+BLOCKED_HINT = ("\nPacemaker could not complete the stop in the simulation, so the real stop may "
+                "hang. The usual cause is an unmanaged or blocked resource.")
+
 
 class ForecastError(Exception):
     """crm_simulate has failed."""
@@ -94,8 +97,9 @@ class Workload:
         except ForecastError as error:
             has_services = any(names.intersection(each.running) for each in now.all.values()
                                if not each.is_fence_device)
+            hint = BLOCKED_HINT if "Transition failed" in str(error) else ""
             return [Danger("unchecked placement", "It was not checked where the resources would "
-                           f"run: {error}",
+                           f"run: {error}{hint}",
                            Check.UNCHECKED_PLACEMENT if has_services else None)]
 
     def restart_dangers(self, number: int) -> list[Danger]:

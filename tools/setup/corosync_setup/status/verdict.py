@@ -328,6 +328,9 @@ class Verdict:
                        and (is_used or each.enabled)]:
             self.problems.append(f"Pacemaker is stopped on {some(stopped)}. Run: "
                                  + self.line("start", *stopped))
+        if is_used and self.file and not self.file.has_provider:
+            self.problems.append("corosync.conf has no quorum provider, which Pacemaker needs. "
+                                 "Check the spelling of 'provider: corosync_votequorum'.")
         if any(each.runs and each.in_maintenance for each in facts.values()):
             self.problems.append("Pacemaker is in maintenance, and recovers no resource.")
         members = {number: each for number, each in facts.items() if number in self.view.members}

@@ -143,6 +143,14 @@ class Join(Step):
                               "Restore the previous file, and run: "
                               + plan.options.line("sync", "--from", "NODE"))
 
+    def _provider_check(self, plan: Plan) -> None:
+        """Refuses to start Pacemaker without a quorum provider, because it would keep failing."""
+        with plan.options.checking(Check.NO_PROVIDER):
+            if self.managers and not self.file.has_provider:
+                raise Failure(f"The file of {self.file.host.name} has no quorum provider, so "
+                              "Pacemaker would run no resource. Check the spelling of "
+                              "'provider: corosync_votequorum' in the section quorum.")
+
     def _key_check(self, plan: Plan) -> None:
         """The file of a member shows the key in use, unless its daemon has another one."""
         found, peers = plan.cluster.found, self._peers(plan)
@@ -186,6 +194,7 @@ class Join(Step):
         if joining or any(not before.machines[number].manages for number in self.managers):
             # A reload may have passed a new name to the daemons, but never to Pacemaker.
             _renamings_refuse(plan, renamings(plan.state.pacemaker_names, self.file))
+            self._provider_check(plan)
         if joining and not self._peers(plan):
             self._list_check(plan, before)
         for number in joining:
