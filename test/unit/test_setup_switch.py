@@ -94,6 +94,9 @@ class Node:
         ids = [node.id for node in self.peers()]
         return {"members": ids, "votes": len(ids), "quorate": len(ids) > 1}
 
+    def restart_restarters_do(self):
+        return []
+
     def starting_do(self):
         return []
 
