@@ -53,16 +53,27 @@ missing_is_pending(const struct totem *t, uint32_t slot)
 	return missing_is_recent(t, t->watch[slot].missing.seen_ns);
 }
 
+/* A node that has committed to the running ring has shown that it does not prevent its forming. */
+static bool
+is_disproved(const struct totem *t, uint32_t slot)
+{
+	const enum missing_kind kind = t->watch[slot].missing.kind;
+	const bool prevents_forming = kind == MISSING_COMMIT || kind == MISSING_DISK
+	    || kind == MISSING_JOIN || kind == MISSING_ANSWER;
+
+	return prevents_forming && totem_is_running(t) && nodebits_has(&t->current->set, slot);
+}
+
 bool
 missing_is_current(const struct totem *t, uint32_t slot)
 {
-	return is_current(t, t->watch[slot].missing.seen_ns);
+	return is_current(t, t->watch[slot].missing.seen_ns) && !is_disproved(t, slot);
 }
 
 bool
 missing_is_observed(const struct totem *t, uint32_t slot)
 {
-	return is_current(t, t->watch[slot].missing.observed_ns);
+	return is_current(t, t->watch[slot].missing.observed_ns) && !is_disproved(t, slot);
 }
 
 uint64_t
