@@ -7,7 +7,7 @@ import argparse
 import ipaddress
 import re
 import secrets
-from typing import Callable, Mapping
+from typing import Callable, Mapping, Optional
 
 from .. import Failure, network, options as kinds
 from ..cluster import Cluster, changes_show, equal_check, keys_read
@@ -19,7 +19,7 @@ from ..options import Commands, Options
 from ..run import Run, say
 from ..services import qdevice
 from ..settings import LINKS_MAX, Node, Settings
-from ..steps.load import KEY_BYTES, NEW_KEY, Load, names_check
+from ..steps.load import KEY_BYTES, NEW_KEY, Load, members_check, names_check
 from ..steps.plan import Plan
 from .consequences import consequences
 from .restart import pending
@@ -36,6 +36,7 @@ RESERVED = {
     r"quorum\.witness(_id)?": "Use 'corosync-setup witness'.",
     r"uidgid\..*": "Put a file into uidgid.d on a node, and run 'corosync-setup sync --from NODE'.",
 }
+Changes = Callable[[Settings], Mapping[str, Optional[str]]]
 
 
 def assignment(word: str) -> tuple[str, str | None]:
@@ -58,8 +59,7 @@ def _warnings_check(cluster: Cluster, file: Settings) -> None:
             say(f"{report['kind'].capitalize()}: {report['text']}")
 
 
-def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str | None]]
-                ) -> dict[Host, Settings]:
+def _files_make(cluster: Cluster, changes: Changes) -> dict[Host, Settings]:
     files = {host: file.assigned(changes(file)) for host, file in cluster.files.items()}
     if len({file.version for file in cluster.files.values()}) == 1:
         # A node may have had the value already, and needs the new version all the same.
@@ -73,8 +73,12 @@ def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str
     return files
 
 
-def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
-    own, file, plan = cluster.own, files[cluster.local], Plan(cluster, run)
+def _apply(cluster: Cluster, changes: Changes, run: Run) -> None:
+    own, plan = cluster.own, Plan(cluster, run)
+    # With an outdated node list, the other checks would blame the new values.
+    members_check(plan, own)
+    files = _files_make(cluster, changes)
+    file = files[cluster.local]
     keys = set(keys_read(files.values()))
     is_same_key = (file.key_path, file.is_encrypted) == (own.key_path, own.is_encrypted)
     load = Load({number: files[host] for number, host in cluster.hosts.items()},
@@ -136,7 +140,7 @@ def keys_set(options: Options, run: Run) -> str:
         is_read = any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all)
         if value is None and not is_read and not Text(cluster.own.text).find(key):
             say(f"Note: The file of this node has no {key}.")
-    _apply(cluster, _files_make(cluster, lambda file: changes), run)
+    _apply(cluster, lambda file: changes, run)
     run.advice += [f"If corosync waits on {host.name} for the old address, run: "
                    f"{options.line('stop', host.name)} && {options.line('start', host.name)}"
                    for number, host in cluster.hosts.items()
@@ -193,8 +197,7 @@ def link_add(options: Options, run: Run) -> str:
     free = begun or sorted(set(range(LINKS_MAX)) - _links(cluster.own.nodes))
     if not free:
         raise Failure(f"The cluster has {LINKS_MAX} links already.")
-    files = _files_make(cluster, lambda file: _link_changes(file, free[0], addresses))
-    _apply(cluster, files, run)
+    _apply(cluster, lambda file: _link_changes(file, free[0], addresses), run)
     return f"Link {free[0]} connects {', '.join(addresses.values())}."
 
 
@@ -216,7 +219,7 @@ def link_remove(options: Options, run: Run) -> str:
     if any(set(node.addresses) == found for node in cluster.own.nodes):
         raise Refusal(Check.LAST_LINK, "The last link cannot be removed. Add another one first.")
     link = found.pop()
-    _apply(cluster, _files_make(cluster, lambda file: _link_changes(file, link, {})), run)
+    _apply(cluster, lambda file: _link_changes(file, link, {}), run)
     return f"The cluster no longer has link {link}."
 
 

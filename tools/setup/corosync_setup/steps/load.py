@@ -46,6 +46,19 @@ def names_check(old: Settings, new: Settings) -> None:
                       "these names into the node list first, and run 'corosync-setup sync'.")
 
 
+def members_check(plan: Plan, file: Settings, leavers: Collection[int] = ()) -> None:
+    """A reload ends the daemon of a deleted node, so that needs a Leave."""
+    for number, loaded in plan.in_use.items():
+        lost = [node for node in loaded.nodes if node.id not in file.votes
+                and node.id in plan.cluster.states[number][0] and node.id not in leavers]
+        if lost and file.has_list:
+            raise Refusal(Check.DELETED_MEMBER,
+                          f"The file of {file.host.name} lacks {node_names(lost)}, where corosync "
+                          f"runs as node {lost[0].id}. Restore the previous file, and run "
+                          "'corosync-setup sync --from NODE'. Only 'corosync-setup remove' deletes "
+                          "a member.")
+
+
 @dataclass(eq=False)
 class Load(Step):
     files: dict[int, Settings]          # by the id of the node, each as its own host reads it
@@ -104,18 +117,6 @@ class Load(Step):
         if self.key is None and len(keys) > 1:
             raise Refusal(Check.DIFFERENT_KEYS,
                           "The nodes do not all have the same key file. Run 'corosync-setup sync'.")
-
-    def _nodes_check(self, plan: Plan, olds: dict[int, Settings]) -> None:
-        """A reload ends the daemon of a deleted node, so that needs a Leave."""
-        for number in plan.in_use.keys() & olds.keys():
-            lost = [node for node in olds[number].nodes if node.id not in self.file.votes
-                    and node.id in plan.cluster.states[number][0] and node.id not in self.leavers]
-            if lost and self.file.has_list:
-                raise Refusal(Check.DELETED_MEMBER,
-                              f"The file of {self.file.host.name} lacks {node_names(lost)}, where "
-                              f"corosync runs as node {lost[0].id}. Restore the previous file, and "
-                              "run 'corosync-setup sync --from NODE'. Only 'corosync-setup remove' "
-                              "deletes a member.")
 
     def _device_gainers(self, plan: Plan, nodes: Collection[int]) -> list[Host]:
         """Returns the hosts whose daemons would get a quorum device from the reload."""
@@ -179,7 +180,7 @@ class Load(Step):
         is_known = any(not self.file.difference(old) for old in (plan.in_use or olds).values())
         if self.key == NEW_KEY or self.leavers or not is_known:
             self._absence_check(plan, current[0])
-        self._nodes_check(plan, olds)
+        members_check(plan, self.file, self.leavers)
         self._keys_check(plan, members)
         qdevice.installed_check(self._device_gainers(plan, self.files))
         renaming_check(plan, current[0], self.file)
