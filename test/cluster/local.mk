@@ -67,6 +67,7 @@ EXTRA_DIST += test/cluster/matrix.bash test/cluster/matrix_forced.bash \
 cluster_tests += test/cluster/setup_failover.test test/cluster/setup_past.test
 cluster_tests += test/cluster/setup_power.test test/cluster/setup_members.test
 cluster_tests += test/cluster/setup_remote.test test/cluster/proxmox_unit.test
+cluster_tests += test/cluster/setup_provider.test
 cluster_tests += test/cluster/python.test test/cluster/replicatool.test
 EXTRA_DIST += test/cluster/python.bash
 cluster_tests += test/cluster/client_unit.test test/cluster/recipes.test

@@ -78,7 +78,11 @@ def _unmanaged() -> list[str]:
     """Returns the resources that would go on running here after Pacemaker's stop."""
     if state() != "active":
         return []
-    return Status(xml_read(status_xml())).unmanaged(must("crm_node", "--name").strip())
+    tree = xml_read(status_xml())
+    # Only the controller tells the node's name, and it does not answer until it has started.
+    if tree.find(".//resource[@managed='false']") is None:
+        return []
+    return Status(tree).unmanaged(must("crm_node", "--name").strip())
 
 
 def _failed_service() -> str | None:

@@ -11,6 +11,7 @@ from ..cluster import Cluster
 from ..common.checks import Check, Refusal, offer
 from ..options import Commands, Options
 from ..run import Run, names, say
+from ..services import pacemaker
 from ..steps.join import Join
 from ..steps.leave import Leave
 from ..steps.plan import Plan
@@ -46,7 +47,9 @@ def stop(options: Options, run: Run) -> str:
     cluster.members_note(run)
     # All Pacemakers stop together, so that no resource moves twice.
     Leave(chosen).prepare(plan)
-    if staying:
+    is_futile = (options.accepts(Check.BUSY_PACEMAKER)
+                 and not pacemaker.has_controller([*staying.values()]))
+    if staying and not is_futile:
         with _resumable(options, "stop"):
             plan.workload.recovery_await(run, staying, is_whole=False)
     for step in steps:

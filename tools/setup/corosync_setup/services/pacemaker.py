@@ -164,6 +164,11 @@ def rest_await(what: str, hosts: list[Host], needed: Collection[Host] = (),
     return wait(what, look)
 
 
+def has_controller(hosts: list[Host]) -> bool:
+    """Whether a controller answers on one of these hosts.  Otherwise no resource can move there."""
+    return any(_controllers(hosts, needed=()).values())
+
+
 def is_idle(coordinator: Host) -> bool:
     return bool(coordinator.call("pacemaker_controller") == "S_IDLE")
 
