@@ -81,7 +81,7 @@ class Keys(unittest.TestCase):
 @patch("builtins.print", MagicMock())
 class Additions(unittest.TestCase):
     def add(self, *, state="active", can_fence=True, cib="<cib/>", has_key=True, is_foreign=False,
-            installed=True, enabled=True, watchdogs=(0, 0, 0), **facts):
+            installed=True, enabled=True, watchdogs=(0, 0, 0), has_provider=True, **facts):
         """Returns the actions on the new node's Pacemaker, and the advice."""
         hosts = {n: Host(f"n{n}", pacemaker_state=state if n < 3 else "inactive", pacemaker_cib=cib,
                          node_state_can_fence=n == 2 and can_fence) for n in RULES.votes}
@@ -92,6 +92,7 @@ class Additions(unittest.TestCase):
         plan = MagicMock(run=Run(False), state=replace(picture, **facts), members=lambda _: hosts)
         plan.cluster.found = {n: MagicMock(fencing=lambda n=n: Fencing(
             installed or n < 3, enabled and n < 3)) for n in hosts}
+        plan.cluster.own = MagicMock(has_provider=has_provider, nodes=[Node.make("n1", 1, {})])
         Newcomer(plan, NODE, hosts[3], has_key, is_foreign).pacemaker_start()
         return ([action for action, in hosts[3].arguments("pacemaker_service")],
                 "\n".join(plan.run.advice))
@@ -114,6 +115,8 @@ class Additions(unittest.TestCase):
                 ("No fence device", {"can_fence": False}),
                 ("were not checked. Why.", {"can_fence": Failure("Why.")}),
                 ("remote nodes far", {"cib": REMOTE, "has_key": False}),
+                ("no quorum provider", {"has_provider": False}),
+                ("renames old to n1", {"pacemaker_names": {1: "old"}}),
                 ("earlier CIB", {"is_foreign": True}),
                 ("other nodes use sbd", {"watchdogs": (20, 20, 0)}),
                 ("would exit", {"watchdogs": (20, 20, 60), "wait_ms": 40000})):

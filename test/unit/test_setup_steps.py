@@ -214,6 +214,21 @@ class Plans(unittest.TestCase):
         with self.assertRaisesRegex(Failure, "(?s)no quorum provider.*--accept no-provider"):
             join.check(plan, plan.state.changed([1], manages=False))
 
+    def test_pacemaker_starts_with_a_warning_if_no_device_can_fence_the_node(self):
+        for fences, managers, answer, warning in (
+                (True, [1], False, "No fence device can fence n3"), (True, [1], True, None),
+                (True, [1], Failure("Why."), "not checked. Why."), (False, [1], False, None),
+                (True, [], False, None), (True, [1, 3], False, None)):
+            state = replace(picture(1, 2, 3).changed(managers, manages=True), fences=fences)
+            plan = self.plan(state)
+            self.hosts[1].answer.side_effect = [answer]
+            join = Join(plan, {3: self.hosts[3]})
+            with patch.multiple(join, names_check=MagicMock(), _paths_check=MagicMock()), \
+                    patch("builtins.print") as said:
+                join.check(plan, state)
+            self.assertEqual([warning in call.args[0] for call in said.mock_calls],
+                             [True] * bool(warning))
+
     def test_a_node_that_returns_is_not_removed_unchecked(self):
         plan, load = self.plan(picture(1, 2)), Load({}, leavers=[3])
         del plan.hosts[3]

@@ -11,12 +11,14 @@ from typing import Iterator
 
 from .. import Failure
 from ..common.cib import remote_nodes
-from ..host import Host, Unreachable, call_all
+from ..host import Host, Unreachable
 from ..judge import triggered_by_start, weigh
 from ..past import CIB_REMEDY
+from ..picture import renamings
 from ..services import pacemaker
 from ..settings import Node
-from ..steps.join import disabled_text, is_enabled
+from ..steps.join import (disabled_text, is_enabled, lacks_fence_device, no_provider_text,
+                          renaming_text)
 from ..steps.plan import Plan
 
 
@@ -29,11 +31,15 @@ class Newcomer:
     has_foreign_cib: bool
 
     def _start_obstacles(self) -> Iterator[str]:
-        """Yields the reasons why a start of Pacemaker could get a node fenced or reset.
+        """Yields the reasons why a start of Pacemaker would fail, or get a node fenced or reset.
 
         The command start also checks files, keys and paths, but add has done that already.
         """
         state, number, name = self.plan.state, self.node.id, self.host.name
+        file = self.plan.cluster.own
+        if not file.has_provider:
+            yield no_provider_text(file)
+        yield from map(renaming_text, renamings(state.pacemaker_names, file))
         guarded = [n for n, each in state.machines.items() if each.starts_sbd]
         if guarded and number not in guarded:
             yield (f"The other nodes use sbd. Before Pacemaker starts on {name}, configure sbd "
@@ -45,11 +51,8 @@ class Newcomer:
         yield from (each.text for each in dangers if not each.is_mild)
 
     def _cib_obstacles(self, managers: list[Host]) -> Iterator[str]:
-        state, name = self.plan.state, self.node.names[0]
-        fences_itself = state.wait_ms and state.machines[self.node.id].starts_sbd
-        needs_device = state.fences and (state.has_watchdog_device or not fences_itself)
-        # A fencer knows only the devices that may run on its own node.
-        if needs_device and not any(call_all(managers, "node_state_can_fence", name)):
+        name = self.node.names[0]
+        if lacks_fence_device(self.plan.state, self.node.id, name, managers):
             yield f"No fence device can fence {name}. Add the machine to one."
         if not self.has_key and (remote := remote_nodes(pacemaker.cib(managers[0]))):
             yield (f"{name} may lack the key for the remote nodes {', '.join(remote)}. Give all "

@@ -12,7 +12,7 @@ from ..common.checks import Check, Refusal, refusing
 from ..common.constants import QDEVICE
 from ..common.fencing import DISK_UNKNOWN
 from ..common.waiting import Overdue, until
-from ..host import Host, call_all
+from ..host import Host, Unreachable, call_all
 from ..judge import Danger, Picture, triggered_by_start
 from ..paths import Network
 from ..picture import renamings, rules_of
@@ -49,13 +49,30 @@ def _unloaded(file: Settings, loaded: Settings, nodes: Collection[int]) -> str |
     return "totem.config_version" if file.version < loaded.version else None
 
 
+def renaming_text(renamed: str) -> str:
+    return (f"The file renames {renamed}, which would block Pacemaker. Restore the name. To change "
+            "it, remove the node and add it again.")
+
+
+def no_provider_text(file: Settings) -> str:
+    return (f"The file of {file.host.name} has no quorum provider, so Pacemaker would run no "
+            "resource. Check the spelling of 'provider: corosync_votequorum' in the section "
+            "quorum.")
+
+
+def lacks_fence_device(state: Picture, number: int, name: str, managers: list[Host]) -> bool:
+    """Asks the fencers of the `managers`, each of which knows only the devices of its own node."""
+    fences_itself = state.wait_ms and state.machines[number].starts_sbd
+    needs_device = state.fences and (state.has_watchdog_device or not fences_itself)
+    return needs_device and not any(call_all(managers, "node_state_can_fence", name))
+
+
 def _renamings_refuse(plan: Plan, renamed: list[str]) -> None:
     """Pacemaker cannot tell which of two names with the same id is the node."""
     is_managed = any(plan.state.machines[number].manages for number in plan.members(plan.state))
     with plan.options.checking(Check.RENAMED_NODE):
         if renamed and is_managed:
-            raise Failure(f"The file renames {renamed[0]}, which would block Pacemaker. Restore "
-                          "the name. To change it, remove the node and add it again.")
+            raise Failure(renaming_text(renamed[0]))
 
 
 def renaming_check(plan: Plan, loaded: Settings, file: Settings) -> None:
@@ -147,9 +164,24 @@ class Join(Step):
         """Refuses to start Pacemaker without a quorum provider, because it would keep failing."""
         with plan.options.checking(Check.NO_PROVIDER):
             if self.managers and not self.file.has_provider:
-                raise Failure(f"The file of {self.file.host.name} has no quorum provider, so "
-                              "Pacemaker would run no resource. Check the spelling of "
-                              "'provider: corosync_votequorum' in the section quorum.")
+                raise Failure(no_provider_text(self.file))
+
+    def _fencing_warn(self, plan: Plan, before: Picture) -> None:
+        """This is no refusal, because a cluster must also start before it has fence devices."""
+        managers = [host for number, host in plan.members(before).items()
+                    if before.machines[number].manages]
+        for number in self.managers if managers else ():
+            if before.machines[number].manages:
+                continue
+            name = before.pacemaker_names.get(number, before.machines[number].name)
+            try:
+                if lacks_fence_device(before, number, name, managers):
+                    say(f"Warning: No fence device can fence {name}, so Pacemaker could not "
+                        "recover its resources after a failure. Add the machine to one.")
+            except Unreachable:
+                raise
+            except Failure as error:
+                say(f"Warning: The fence devices for {name} were not checked. {error}")
 
     def _key_check(self, plan: Plan) -> None:
         """The file of a member shows the key in use, unless its daemon has another one."""
@@ -208,6 +240,7 @@ class Join(Step):
             self.names_check(plan)
         with plan.options.checking(Check.PATHS):
             self._paths_check(plan)
+        self._fencing_warn(plan, before)
         if self.file.has_witness and not before.has_quorum:
             with suppress(Failure):
                 self.heirs = Content.fetch(self.file.host, self.file.keys[WITNESS]).heirs
