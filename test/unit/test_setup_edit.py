@@ -21,7 +21,7 @@ from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.cluster import changes_show  # noqa: E402
 from corosync_setup.commands.configure import assignment  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
-from corosync_setup.settings import Node, Settings  # noqa: E402
+from corosync_setup.settings import WAS_TWO_NODE, Node, Settings  # noqa: E402
 from corosync_setup.steps.load import names_check  # noqa: E402
 
 PLAIN = """\
@@ -134,6 +134,15 @@ class Edits(unittest.TestCase):
         named = Settings(Here(), PLAIN.replace("name: shop", "name: shop #1"))
         renamed = named.assigned({"totem.cluster_name": "a"})
         self.assertEqual(renamed.keys["totem.cluster_name"], "a")
+
+    def test_the_comment_on_two_node_is_deleted_with_the_device(self) -> None:
+        device = "device {\nmodel: net\nvotes: 1\nnet {\nhost: 192.0.2.9\n}\n}"
+        text = PLAIN.replace("expected_votes: 2\n\ttwo_node: 1", device)
+        pair = Settings(Here(), f"{text}{WAS_TWO_NODE}\n")
+        self.assertIn(WAS_TWO_NODE, pair.changed(THIRD, True, False).text)
+        single = pair.changed(pair.nodes[1], False, False)
+        self.assertFalse(single.has_device)
+        self.assertEqual(comments(single.text), comments(text))
 
     def test_a_value_sets_no_other_key(self) -> None:
         for value in "a; token: 99", "a token: 99", "a }", "{":

@@ -27,6 +27,7 @@ FREE_KEYS = re.compile(r"totem\.(netmtu|knet_mtu|link_mode|rrp_mode|bypass\w*|ip
                        r"iba_service_level|socket_buffer|interface\.\d+\.knet_link_priority)")
 WITNESS, WITNESS_ID = "quorum.witness", "quorum.witness_id"
 WITNESS_PREFERRED, WITNESS_TIMEOUT = "quorum.witness_preferred", "quorum.witness_timeout"
+WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
 FIRST_FILE = """\
 # This file is the same on all nodes.  corosync.conf(5) describes its keys.
 totem {{
@@ -56,6 +57,11 @@ def _number(keys: dict[str, str], key: str, default: str = "") -> int:
     if not (value.isdecimal() or default):
         raise Failure(f"The configuration needs a number in {key}, not {value!r}.")
     return int(value if value.isdecimal() else default)
+
+
+def without_two_node_comment(text: str) -> str:
+    """That comment belongs to the quorum device, and is deleted with it."""
+    return text.replace(WAS_TWO_NODE + Text(text).newline, "")
 
 
 @dataclass
@@ -381,6 +387,8 @@ class Settings:
         changes.update({**self._device_changes(len(nodes)), **self.witness_removal()})
         for key, value in changes.items():
             self._put(text, key, value)
+        if "quorum.device" in changes:
+            text.text = without_two_node_comment(text.text)
         result = Settings(self.host, text.text)
         result._validity_check(self._invalid())
         keys = {key: value for key, value in self.keys.items()

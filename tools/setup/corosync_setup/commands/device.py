@@ -23,7 +23,7 @@ from ..options import Commands, Options
 from ..run import Run, reason, say
 from ..services import qdevice
 from ..services.qnetd import Qnetd
-from ..settings import WITNESS, Settings
+from ..settings import WAS_TWO_NODE, WITNESS, Settings, without_two_node_comment
 from ..steps.load import Load
 from ..steps.plan import Plan
 from .restart import pending
@@ -32,7 +32,6 @@ NET = "quorum.device.net"
 EXCLUDED = "last_man_standing", "auto_tie_breaker", "allow_downscale"
 WAITING = {"totem.cluster_name", *(f"quorum.{key}" for key in EXCLUDED)}
 RENAME = "First run 'corosync-setup set totem.cluster_name=NAME', and 'corosync-setup restart'."
-WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
 
 
 def _times(present: Picture) -> dict[str, str]:
@@ -59,7 +58,7 @@ def _without(file: Settings, two_node: bool) -> Settings:
     if two_node:
         changes["quorum.two_node"] = "1"
     result = file.assigned(changes)
-    result.text = result.text.replace(WAS_TWO_NODE + Text(result.text).newline, "")
+    result.text = without_two_node_comment(result.text)
     return result
 
 
