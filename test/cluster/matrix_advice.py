@@ -22,7 +22,8 @@ from matrix_model import Cluster
 FINDINGS = {"votes": "expected_votes", "address": "_addr", "port": "mcastport", "closed": "Paths",
             "stopped": "has no daemon", "absent": "cannot be asked", "outside": "outside",
             "reverted": "lacks the member|quorum.device", "renamed": "n2.*n8|n8.*n2",
-            "maintenance": "maintenance", "unmanaged": "maintenance", "preferred": "prefers n2"}
+            "maintenance": "maintenance", "unmanaged": "maintenance", "preferred": "prefers n2",
+            "maintained": "maintenance on n2", "cornered": "maintenance on n1"}
 HEALTHY = ("none", "managed", "mirrored")
 UNCHECKED_ADVICE = re.compile(r"cfgtool -R|systemctl (restart|reload)")
 COMMAND = re.compile(r"corosync-setup ([a-z].*?)(?=['&,;]|\. |\.?$)")

@@ -177,6 +177,19 @@ class Warnings(unittest.TestCase):
             self.assertRegex(Pair(WITNESS).with_both(known_nodes(
                 f'id="{standby}" name="n{standby}" standby="true"')), expected)
 
+    def test_the_maintenance_of_one_node_is_named(self) -> None:
+        nodes = known_nodes('id="1" name="n1"', 'id="2" name="n2" maintenance="true"')
+        self.assertRegex(Pair({}).with_both(nodes), "^warning Pacemaker is in maintenance on n2, ")
+        whole = {**nodes, "crm_config": (0, crm_config({"maintenance-mode": "true"}))}
+        self.assertEqual(Pair({}).with_both(whole).count("maintenance"), 1)
+
+    def test_a_stopping_pacemaker_is_not_called_stopped(self) -> None:
+        for pair in map(Pair, ({}, WITNESS)):
+            said = pair.report({1: pair.lines({
+                "pacemaker": (0, "LoadState=loaded ActiveState=deactivating")})})
+            self.assertRegex(said, "^warning Pacemaker is still stopping on n1")
+            self.assertNotIn("stopped", said)
+
     def test_pacemaker_must_know_the_names_of_the_file(self) -> None:
         for nodes, expected in ((['id="2" name="N2"', 'id="far" name="far"'], "^ok$"),
                                 (['id="2" name="old"'], "^warning .*renames old to n2")):

@@ -88,6 +88,7 @@ def _with_status(facts: Fencing, text: str) -> Fencing:
     has_device = any(agent.startswith("stonith:") for agent in agents)
     facts = facts._replace(lacks_device=bool(text) and not has_device,
                            has_watchdog_device="stonith:fence_watchdog" in agents,
+                           maintained=nodes("maintenance"),
                            nodes=tuple(f"{node.get('id')} {node.get('name', '')}"
                                        for node in status.iterfind("nodes/node[@type='member']")))
     return facts._replace(standby=nodes("standby"), unclean=nodes("unclean"), has_resources=any(
@@ -105,18 +106,19 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
         statuses[words[0]] = done.returncode
         return ""
 
-    def unit(name: str) -> tuple[bool, bool, bool]:
+    def unit(name: str) -> tuple[bool, bool, bool, bool]:
         done = run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "show",
                    "--property=LoadState,UnitFileState,ActiveState", name)
         if "ActiveState=" not in done.stdout:
             statuses["systemctl"] = done.returncode if os.path.isdir(SYSTEMD) else NOT_INSTALLED
         shown = done.stdout.split()
         return ("LoadState=loaded" in shown, "UnitFileState=enabled" in shown,
-                "ActiveState=active" in shown)
+                "ActiveState=active" in shown, "ActiveState=deactivating" in shown)
 
-    facts = Fencing(*unit("pacemaker"))
+    installed, enabled, runs, is_stopping = unit("pacemaker")
+    facts = Fencing(installed, enabled, runs, is_stopping=is_stopping)
     files = [Path(file) for file in SBD_FILES if os.path.isfile(file)]
-    _, is_enabled, is_active = unit("sbd") if files else (False, False, False)
+    is_enabled, is_active = unit("sbd")[1:3] if files else (False, False)
     if is_used := is_enabled or is_active:
         settings = files[0].read_text(errors="replace")
         facts = facts._replace(watchdog_s=watchdog_s(settings), disk_s=disk_s(settings))

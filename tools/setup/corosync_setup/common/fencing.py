@@ -37,6 +37,8 @@ class Fencing(NamedTuple):
     missing: tuple[str, ...] = ()       # those that are not installed
     has_watchdog_device: bool = False   # fence_watchdog is configured
     nodes: tuple[str, ...] = ()         # "ID NAME" of each node that a running Pacemaker lists
+    maintained: tuple[str, ...] = ()    # the ids of the nodes that are in maintenance
+    is_stopping: bool = False           # Pacemaker does not count as running then
 
     @property
     def lacks_fencing(self) -> bool:

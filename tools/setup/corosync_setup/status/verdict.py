@@ -323,16 +323,17 @@ class Verdict:
         facts = {number: each for number in self.names if (each := self.found[number].fencing())
                  and "systemctl" not in each.failed + each.missing}
         is_used = any(each.runs for each in facts.values())
+        if stopping := [self.names[number] for number, each in facts.items() if each.is_stopping]:
+            self.problems.append(f"Pacemaker is still stopping on {some(stopping)}.")
         if stopped := [self.names[number] for number, each in facts.items()
                        if number in self.view.members and each.installed and not each.runs
-                       and (is_used or each.enabled)]:
+                       and not each.is_stopping and (is_used or each.enabled)]:
             self.problems.append(f"Pacemaker is stopped on {some(stopped)}. Run: "
                                  + self.line("start", *stopped))
         if is_used and self.file and not self.file.has_provider:
             self.problems.append("corosync.conf has no quorum provider, which Pacemaker needs. "
                                  "Check the spelling of 'provider: corosync_votequorum'.")
-        if any(each.runs and each.in_maintenance for each in facts.values()):
-            self.problems.append("Pacemaker is in maintenance, and recovers no resource.")
+        self._maintenance_check([each for each in facts.values() if each.runs])
         members = {number: each for number, each in facts.items() if number in self.view.members}
         if self.file and self.file.has_witness:
             self._preference_check(self.file, members)
@@ -340,6 +341,15 @@ class Verdict:
             self._two_node_check(members)
         if self.file:
             self._names_check(self.file)
+
+    def _maintenance_check(self, managers: list[Fencing]) -> None:
+        maintained = [name for number, name in self.names.items()
+                      if any(str(number) in each.maintained for each in managers)]
+        if any(each.in_maintenance for each in managers):
+            self.problems.append("Pacemaker is in maintenance, and recovers no resource.")
+        elif maintained:
+            self.problems.append(f"Pacemaker is in maintenance on {some(maintained)}, and recovers "
+                                 "no resource there.")
 
     def _names_check(self, file: Settings) -> None:
         """A renamed node writes its new name into the CIB, but other controllers keep the old."""
@@ -366,7 +376,8 @@ class Verdict:
         if members[preferred].runs:
             fault, remedy = "which is in standby", "End its standby"
         else:
-            fault, remedy = "where Pacemaker is stopped", f"Run '{self.line('start', name)}'"
+            state = "stopping" if members[preferred].is_stopping else "stopped"
+            fault, remedy = f"where Pacemaker is {state}", f"Run '{self.line('start', name)}'"
         other = self.line("witness", "--preferred", self.names[serving[0]], file.keys[WITNESS])
         self.problems.append(f"The witness prefers {name}, {fault}, so a split can stop all "
                              f"resources. {remedy}. Or run '{other}'.")
