@@ -135,7 +135,7 @@ class Settings:
         text.append("nodelist", [line for node in nodes for line in node.lines()])
         text.assign("quorum.two_node", "1" if two_node else None)
         result = cls(host, text.text)
-        result._validity_check([])
+        result.validity_check()
         if result.keys.get("totem.cluster_name") != name or result.nodes != nodes:
             raise Failure(f"The name {name!r} cannot be written into corosync.conf as it is.")
         return result
@@ -145,8 +145,9 @@ class Settings:
         return [re.sub(r" at line \d+", "", report["text"])
                 for report in self.said.get("reports", []) if report.get("invalid")]
 
-    def _validity_check(self, known: list[str]) -> None:
+    def validity_check(self, *earlier: Settings) -> None:
         """The daemon runs with the invalid settings of Corosync 3, but no command adds one."""
+        known = [text for file in earlier for text in file._invalid()]
         for text in self._invalid():
             if text not in known:
                 raise Refusal(Check.INVALID_SETTING, f"The daemon would warn: {text}")
@@ -339,7 +340,7 @@ class Settings:
             return self
         self._put(text, "totem.config_version", str(self.version + 1))
         result = Settings(self.host, text.text, members=self.members)
-        result._validity_check(self._invalid())
+        result.validity_check(self)
         meant = tuple(f"{key}." for key in [*changes, "totem.config_version"])
         wrong = [key for key, _ in self.all.items() ^ result.all.items()
                  if not f"{key}.".startswith(meant) and not key.endswith(".subsys")]
@@ -390,7 +391,7 @@ class Settings:
         if "quorum.device" in changes:
             text.text = without_two_node_comment(text.text)
         result = Settings(self.host, text.text)
-        result._validity_check(self._invalid())
+        result.validity_check(self)
         keys = {key: value for key, value in self.keys.items()
                 if not f"{key}.".startswith(tuple(f"{changed}." for changed in changes))}
         keys.update((key, value) for key, value in changes.items() if value is not None)

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from .. import Failure, ids, network, uidgid
-from ..cluster import Cluster, changes_show, keys_read, node_names
+from ..cluster import Cluster, changes_show, keys_read, node_names, survey
 from ..common.checks import Check, Refusal
 from ..host import Host, Unreachable
 from ..options import Commands, Options
@@ -49,13 +49,27 @@ def _newer_keys(cluster: Cluster, source: Settings) -> list[Host]:
             if key and _key(file) not in (None, key) and written(file) > written(source)]
 
 
-def _source(cluster: Cluster) -> Settings:
+def _unlisted_member(cluster: Cluster, name: str) -> Node | None:
+    """Looks for a member in the node lists that the daemons have loaded, and connects to it."""
+    for number, found in survey(cluster.hosts, cluster.options).items():
+        found.host = cluster.hosts[number]
+        node = loaded.node(name) if (loaded := found.loaded()) else None
+        if node and node.id in cluster.partition()[0]:
+            if node.id not in cluster.hosts:
+                _collect(cluster, cluster.own, [node])
+            return node
+    return None
+
+
+def _named_source(cluster: Cluster, name: str) -> Settings:
+    node = cluster.own.node(name) or _unlisted_member(cluster, name)
+    if not node or cluster.hosts.get(node.id) not in cluster.files:
+        raise Failure(f"No node {name!r} with a valid file of this cluster was reached.")
+    return cluster.files[cluster.hosts[node.id]]
+
+
+def _newest_source(cluster: Cluster) -> Settings:
     """Returns the newest file.  Where that is in doubt, the administrator decides."""
-    if name := cluster.options.source:
-        node = cluster.own.node(name)
-        if not node or cluster.hosts.get(node.id) not in cluster.files:
-            raise Failure(f"No node {name!r} with a file of this cluster was reached.")
-        return cluster.files[cluster.hosts[node.id]]
     version = max((file.version for file in cluster.files.values()), default=0)
     newest = [file for file in cluster.files.values() if file.version == version]
     members, quorate = cluster.partition()
@@ -78,16 +92,31 @@ def _source(cluster: Cluster) -> Settings:
 def _survey(cluster: Cluster) -> Settings:
     """This machine may be the outdated one, so the node list of the source decides."""
     _collect(cluster, cluster.own, cluster.own.nodes)
-    source = _source(cluster)
-    if more := [node for node in source.nodes if not cluster.own.has(node)]:
+    name = cluster.options.source
+    source = _named_source(cluster, name) if name else _newest_source(cluster)
+    if more := [node for node in source.nodes
+                if not cluster.own.has(node) and cluster.hosts.get(node.id) is not source.host]:
         _collect(cluster, source, more)
-        source = _source(cluster)
+        source = source if name else _newest_source(cluster)
     cluster.hosts = {n.id: cluster.hosts[n.id] for n in source.nodes if n.id in cluster.hosts}
     cluster.absent = [node for node in cluster.absent if source.has(node)]
     if cluster.local not in cluster.hosts.values():
         raise Failure(f"The file of {source.host.name} does not list this machine. Stop corosync "
                       "here, delete corosync.conf, and run 'corosync-setup add' on a member.")
     return source
+
+
+def _source_check(plan: Plan, number: int, source: Settings) -> None:
+    """The file may have been edited by hand, so no command has checked it yet."""
+    if source.has_key_file and not _key(source):
+        raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
+    # Only this check reads the real key and uidgid.d, which are copied too.
+    if plan.cluster.found[number].is_invalid():
+        source.host.call("restart_check")
+    if plan.in_use:
+        source.validity_check(*plan.in_use.values())
+    for kind, text in source.remarks.notable():
+        say(f"{kind.capitalize()}: corosync -t on {source.host.name}: {text}")
 
 
 def _advise(cluster: Cluster, files: dict[int, Settings], running: dict[int, Host], run: Run
@@ -116,6 +145,7 @@ def sync(options: Options, run: Run) -> str:
         changes_show(run, old, new)
     plan = Plan(cluster, run)
     first = next(number for number, host in cluster.hosts.items() if host is source.host)
+    _source_check(plan, first, source)
     load = Load({first: source, **files}, plan.present.machines[first].key,
                 minority=Check.MINORITY, merges=True, mode=source.host.mode)
     plan.check(load)
@@ -124,9 +154,7 @@ def sync(options: Options, run: Run) -> str:
     paused = [host for host in pacemaker.running(behind) if gone and host not in inside]
     pacemaker.vacate(run, paused)
     resumption = run.way_back[:]
-    if source.has_key_file:
-        if not (key := _key(source)):
-            raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
+    if key := _key(source):
         run.key_write({host: source if host in behind else cluster.files[host] for host in hosts},
                       key)
     uidgid.copy(run, source.host, hosts)

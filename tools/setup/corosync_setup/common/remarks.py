@@ -5,7 +5,10 @@ from __future__ import annotations
 
 import json
 from contextlib import suppress
-from typing import NamedTuple
+from typing import Iterator, NamedTuple
+
+# The daemon notes this for each encrypted cluster.
+USUAL_NOTE = "frames are encrypted with"
 
 
 class Remarks(NamedTuple):
@@ -16,6 +19,14 @@ class Remarks(NamedTuple):
     excluded_ms: int
     reports: list[dict[str, str]]
     changes: dict[str, str]
+
+    def notable(self) -> Iterator[tuple[str, str]]:
+        """Yields the kind and the text of warnings and notes.  An error may quote a secret."""
+        for report in self.reports:
+            if not isinstance(report, dict) or report.get("kind") not in ("warning", "note"):
+                continue
+            if USUAL_NOTE not in (text := str(report.get("text"))):
+                yield report["kind"], text
 
     @classmethod
     def read(cls, text: str) -> Remarks | None:
