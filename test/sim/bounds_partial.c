@@ -79,6 +79,14 @@ partial_on_change(struct run *run, uint32_t node, enum change change)
 /* --- the filters --- */
 
 static bool
+filter_matches(const struct filter *filter, uint8_t type, uint32_t len)
+{
+	if (filter->kinds != 0 && (filter->kinds & KIND(type)) == 0)
+		return false;
+	return len >= filter->bytes_min && (filter->bytes_max == 0 || len <= filter->bytes_max);
+}
+
+static bool
 filter_drops(const struct sickness *sick, uint32_t from, uint32_t to, const struct frame *frame,
     bool is_multicast)
 {
@@ -92,10 +100,15 @@ filter_drops(const struct sickness *sick, uint32_t from, uint32_t to, const stru
 		return false;
 	if (filter->scope != SCOPE_NETWORK && (sick->outage & ways) == 0)
 		return false;
-	if (filter->kinds != 0 && (filter->kinds & KIND(frame->data[TYPE_AT])) == 0)
-		return false;
-	return frame->len >= filter->bytes_min
-	    && (filter->bytes_max == 0 || frame->len <= filter->bytes_max);
+	return filter_matches(filter, frame->data[TYPE_AT], frame->len);
+}
+
+/* Whether the node's paths lose even the frames of the size that each network must carry. */
+static bool
+loses_smallest_frames(const struct sickness *sick)
+{
+	return sick->outage != OUTAGE_DISK && sick->filter.scope == SCOPE_MEMBER
+	    && filter_matches(&sick->filter, WIRE_DATA, TOTEM_FRAME_BYTES_NARROW);
 }
 
 static void
@@ -177,6 +190,12 @@ quarantine_note(struct run *run, uint32_t keeper, uint32_t other, uint64_t span_
 	if (run->sim->host[node].totem == NULL)
 		return;
 	partial_quarantine_check(run, keeper, node, span_ns);
+	for (uint32_t i = 0; i < run->day->sick_count; i++) {
+		const struct sickness *sick = &run->day->sick[i];
+
+		if (sick->node == other && span_ns > SEC_NS)
+			partial->episode[i].must_stay_out = loses_smallest_frames(sick);
+	}
 	partial->node[node].quarantine_end_ns = ns_later(partial->node[node].quarantine_end_ns,
 	    now_ns + span_ns);
 	if (now_ns <= partial->active_ns + day_deadline_ns(run->day))
@@ -259,6 +278,7 @@ episode_step(struct run *run, uint32_t index)
 		record_note(run->sim, "the fault of %u %s", sick->node + 1,
 		    is_active ? "begins" : "ends");
 	episode->is_active = is_active;
+	episode->must_stay_out &= is_active && run->sim->host[sick->node].totem != NULL;
 	if (!is_active) {
 		if (episode->since_ns != 0
 		    && ring_has_run(run, sick->node, episode->active_ns + RESUME_NS))

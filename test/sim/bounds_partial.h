@@ -26,6 +26,7 @@ struct episode {		/* the time for which one node is affected */
 	uint64_t admitted_ns;	/* when the node was last in the ring, or could not get there */
 	uint32_t lost_kinds;	/* of the dropped frames, without the probes of paths */
 	bool is_active;
+	bool must_stay_out;	/* It was quarantined, and still loses data frames of any ring. */
 	bool has_lasted;	/* The fault was active one failure timeout after `since_ns`. */
 	bool was_excluded;
 	bool may_be_outside;	/* An exemption has allowed that exclusion. */

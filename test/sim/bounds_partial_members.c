@@ -166,6 +166,21 @@ separation_check(struct run *run, uint32_t node, uint32_t lost, const struct rin
 	exclusion_note(run, lost, node, is_excused);
 }
 
+/* A node that returns regains quorum, and sbd then feeds its watchdog although it is being fenced.
+ * So a ring that does not need the node must not readmit it while it loses data frames. */
+static void
+return_check(struct run *run, uint32_t node, uint32_t old, uint32_t gained)
+{
+	const struct episode *episode = partial_episode(run, gained);
+
+	if (episode == NULL || !episode->must_stay_out)
+		return;
+	if ((old & ~run_healthy(run)) != 0 || !day_has_quorum(run->day, old & run_running(run)))
+		return;
+	violation_note(run, VIOLATION_FAULTY_RETURN, 0, 1u << gained, "node %u readmits node %u",
+	    node + 1, gained + 1);
+}
+
 static void
 rings_check(struct run *run, uint32_t node)
 {
@@ -176,10 +191,12 @@ rings_check(struct run *run, uint32_t node)
 		const struct ring *ring = &h->ring[proc->period[*at].ring];
 		const struct ring *old = &h->ring[proc->period[*at - (*at > 0)].ring];
 		const uint32_t members = run_ring_nodes(run, ring, true);
+		const uint32_t former = run_ring_nodes(run, old, true);
 
-		for (uint32_t lost = run_ring_nodes(run, old, true) & ~members; lost != 0;
-		    lost &= lost - 1)
+		for (uint32_t lost = former & ~members; lost != 0; lost &= lost - 1)
 			separation_check(run, node, (uint32_t) __builtin_ctz(lost), old, ring);
+		for (uint32_t gained = members & ~former; gained != 0; gained &= gained - 1)
+			return_check(run, node, former & members, (uint32_t) __builtin_ctz(gained));
 		run->partial.node[node].apart &= ~members;
 	}
 }
@@ -327,6 +344,8 @@ checks_count(const struct run *run, uint32_t index)
 		CHECKED("partial: a short fault costs neither membership nor quorum");
 	if (episode->has_lasted && !is_unheard(episode) && !is_recent(run, node->dispensable_ns))
 		CHECKED("partial: a needed member stays");
+	if (episode->must_stay_out && run->sim->now_ns > node->quarantine_end_ns)
+		CHECKED("partial: a node stays out while it loses data frames");
 }
 
 void

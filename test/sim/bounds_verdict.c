@@ -19,6 +19,7 @@ static const char *const kind_names[VIOLATION_KINDS] = {
 	[VIOLATION_NEEDED_EXCLUDED] = "needed node excluded",
 	[VIOLATION_NEEDED_QUARANTINED] = "needed node quarantined",
 	[VIOLATION_OVERTAKEN] = "delivery passes a member",
+	[VIOLATION_FAULTY_RETURN] = "node returns during its fault",
 	[VIOLATION_HEALTHY_LEASE] = "no lease between healthy nodes",
 	[VIOLATION_LEASE_FROM_SICK] = "no lease from sick node",
 	[VIOLATION_LEASE_FOR_SICK] = "no lease for sick node",

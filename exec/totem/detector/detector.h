@@ -123,6 +123,8 @@ void member_exclude(struct totem *t, uint32_t slot, const struct exclusion *why)
 
 /* quarantine.c */
 void quarantine_on_return(struct totem *t, uint32_t slot);	/* The node is a member again. */
+/* Whether the node must show that it gets data frames before it becomes a member again. */
+bool quarantine_demands_test(const struct totem *t, uint32_t slot);
 
 /* outsider.c */
 bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);

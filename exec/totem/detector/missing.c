@@ -9,6 +9,7 @@
  *   M3  A member is excluded only if the others could be quorate without it.
  *   M4  Promises to the member end at its deadline.
  *   M5  The quarantine also lasts only while the others could be quorate without the node.
+ *   M6  Unless quorum needs the node, it returns only if a test frame passes in both directions.
  */
 #include "exec/totem/detector/private.h"
 

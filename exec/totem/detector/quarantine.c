@@ -56,6 +56,16 @@ quarantine_is_affordable(const struct totem *t, uint32_t slot)
 	return !has_answered || missing_may_keep_out(t, slot);
 }
 
+/* M6.  A node that quorum needs is not tested, because the ring is better with it than without. */
+bool
+quarantine_demands_test(const struct totem *t, uint32_t slot)
+{
+	if (nodebits_has(&t->ours->set, slot) || !quarantine_was_recent(t, slot))
+		return false;
+	return t->watch[slot].quarantine_kind == QUARANTINE_MISSING
+	    && quarantine_is_affordable(t, slot);
+}
+
 bool
 quarantine_keeps_out(const struct totem *t, uint32_t slot)
 {

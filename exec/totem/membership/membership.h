@@ -87,6 +87,7 @@ struct recovery {
 	uint32_t safe_max;
 	bool has_group;			/* we had an old ring */
 	bool incomplete;	/* an old frame did not fit into the store, so recovery can't end */
+	bool has_queued_test;
 	/* members (slots) that move with us from the old ring, and ourselves */
 	struct nodebits transitional;
 	struct nodebits obliged;	/* all obligations of these members */

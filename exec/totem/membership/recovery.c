@@ -18,6 +18,10 @@
 #define FIRST_HOP_NS		(500 * US_NS)
 #define SHARED_FRAMES		16u
 #define LAG_FRAMES		512u
+#define TEST_BYTES		(TOTEM_FRAME_BYTES_NARROW - WIRE_DATA_BYTES - WIRE_CHUNK_BYTES)
+
+/* It fills a frame of the size that each path must carry.  No old frame consists of zeros. */
+static const uint8_t test_message[TEST_BYTES];
 
 /* The token timeout in RECOVERY. Slow lines need more than the default: half a round trip for each
  * hop, and a reserve.  Round trips do not show the load of a recovery, so a wait that has been too
@@ -85,6 +89,29 @@ group_fill(struct totem *t, const struct wire_commit *info)
 	}
 }
 
+static void
+test_queue(struct totem *t)
+{
+	const struct totem_part part = { test_message, sizeof test_message };
+
+	if (t->recovery.has_queued_test)
+		return;
+	t->recovery.has_queued_test = queue_put(&t->queue[CLASS_RECOVERED], false, 0, &part, 1);
+}
+
+/* M6.  A merge may need only small frames, so a node that still loses larger ones would regain
+ * quorum for a moment.  Its sbd would then feed the watchdog while the others count on a reset. */
+static bool
+needs_test(const struct totem *t)
+{
+	const struct ring *ring = t->forming;
+
+	for (size_t i = 0; i < ring->member_count && ring->level >= TOTEM_LEVEL_VERDICT; i++)
+		if (i != ring->my_index && quarantine_demands_test(t, ring->slot[i]))
+			return true;
+	return false;
+}
+
 void
 recovery_begin(struct totem *t, const struct wire_commit *info)
 {
@@ -113,6 +140,8 @@ recovery_begin(struct totem *t, const struct wire_commit *info)
 	t->timer[TIMER_COMMIT] = NEVER;
 	t->timer[TIMER_COMMIT_LIMIT] = NEVER;
 	totem_enter(t, TOTEM_RECOVERY, TOTEM_CAUSE_COMMITTED, ring->id.rep);
+	if (needs_test(t))
+		test_queue(t);
 	routing_choose(t);
 	path_probes_send(t);
 	t->timer[TIMER_TOKEN_LOSS] = t->now_ns + recovery_token_wait_ns(t);
@@ -188,6 +217,11 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 	uint32_t slot;
 	uint8_t *bytes = NULL;
 
+	/* Each member answers a test message with its own, which tests the other direction. */
+	if (len == sizeof test_message && memcmp(data, test_message, len) == 0) {
+		test_queue(t);
+		return;
+	}
 	if (!t->recovery.has_group || !wire_data_get(data, len, &old_frame)
 	    || !wire_ring_id_equal(&old_frame.ring, &id))
 		return;
