@@ -113,8 +113,10 @@ def _source_check(plan: Plan, number: int, source: Settings) -> None:
     # Only this check reads the real key and uidgid.d, which are copied too.
     if plan.cluster.found[number].is_invalid():
         source.host.call("restart_check")
-    if plan.in_use:
-        source.validity_check(*plan.in_use.values())
+    # Each member is compared, because a line without effect counts as loaded on its own node.
+    for member, loaded in plan.in_use.items():
+        if member in plan.present.members and loaded.said:
+            source.validity_check(loaded)
     for kind, text in source.remarks.notable():
         say(f"{kind.capitalize()}: corosync -t on {source.host.name}: {text}")
 
