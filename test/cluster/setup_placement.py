@@ -149,6 +149,17 @@ def restart_verdict(path, started, maintenance):
     return "refuse" if list(now.lost_connections([1])) else "accept"
 
 
+def numbered(started, nodes, scores):
+    """The status keeps the instance numbers of a clone that was once globally unique."""
+    cib = ElementTree.fromstring(started)
+    for node in nodes:
+        cib.find(f"status/node_state[@id='{node}']//lrm_resource").set("id", f"a:{3 - node}")
+        if scores:
+            score = cib.find(f"status/node_state[@id='{node}']//nvpair[@name='master-a']")
+            score.set("name", f"master-a:{3 - node}")
+    return ElementTree.tostring(cib)
+
+
 def cases(path):
     """Yields the name, the verdict and the expected verdict of each case."""
     for kind, allowed in itertools.product(KINDS, (set(), {3}, OTHERS)):
@@ -163,6 +174,11 @@ def cases(path):
     for kind, expected in (("single", "warn"), ("single with peer fence", "refuse"),
                            ("peer fence", "refuse"), ("lock", "refuse"), ("attribute", "refuse")):
         yield kind, verdict(path, cib_start(path, kind, OTHERS)), expected
+    for kind, expected in ("promotion", "accept"), ("peer fence", "refuse"):
+        started = cib_start(path, kind, OTHERS)
+        for nodes, scores in itertools.product(({1}, {2}, {2, 3}, {1, 2, 3}), (False, True)):
+            yield (f"{kind} with numbered history on {nodes}, numbered scores: {scores}",
+                   verdict(path, numbered(started, nodes, scores)), expected)
     for kind in "remote", "bundle", "ban":
         started = cib_start(path, kind, OTHERS)
         for maintenance in "true", "false":

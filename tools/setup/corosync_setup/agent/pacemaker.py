@@ -42,10 +42,10 @@ def is_stopped() -> bool:
     return state() in ("inactive", "failed")
 
 
-def status_xml(**environment: str) -> str:
+def status_xml(*options: str, **environment: str) -> str:
     """The fencing history would need an answer from the fencer."""
     done = command_within(STATUS_S, "crm_mon", "--output-as=xml", "--inactive",
-                          "--exclude=fencing", **environment)
+                          "--exclude=fencing", *options, **environment)
     if done.returncode != 0:
         errors = re.findall(r"<error>(.*?)</error>", done.stdout, re.S)
         raise Failure(f"crm_mon failed: {' '.join(errors) or done.stderr.strip()}")

@@ -80,6 +80,51 @@ def _idealise(cib: ElementTree.Element, names: list[str]) -> None:
             _attribute_set(state, name, value)
 
 
+def _scheduler_run(file: Path, *options: str) -> None:
+    """Replaces the file with the result."""
+    result = file.with_name("after.xml")
+    must("env", f"TMPDIR={file.parent}", "crm_simulate", "--quiet", *options, f"--xml-file={file}",
+         f"--save-output={result}")
+    result.replace(file)
+
+
+def _score_copy(cib: ElementTree.Element, node: str, old: str, new: str) -> None:
+    """The scheduler looks up a promotion score by the name in the history.
+
+    A transient attribute overrides a permanent one.
+    """
+    states = [each for each in cib.iterfind("status/node_state") if each.get("uname") == node]
+    nodes = [each for each in cib.iterfind("configuration/nodes/node") if each.get("uname") == node]
+    scores = [pair.get("value", "") for owner in states + nodes for pair in owner.iter("nvpair")
+              if pair.get("name") == f"master-{old}"]
+    if scores:
+        _attribute_set(states[0], f"master-{new}", scores[0])
+
+
+def _history_rename(cib: ElementTree.Element, directory: Path) -> None:
+    """The history of a clone that is no longer globally unique keeps its instance numbers.
+
+    The controller then records an action under the "long-id" of the transition graph.  crm_simulate
+    may record it under the "id", so that the old entry would remain as a second instance.
+    """
+    history = {(state.get("uname"), entry.get("id", "")): entry
+               for state in cib.iterfind("status/node_state")
+               for entry in state.iter("lrm_resource")}
+    if not any(":" in name for _, name in history):
+        return
+    file, graph = directory / "numbered.xml", directory / "graph.xml"
+    file.write_bytes(ElementTree.tostring(cib))
+    _scheduler_run(file, "--run", f"--save-graph={graph}")
+    for action in ElementTree.parse(graph).iterfind("synapse/action_set/rsc_op"):
+        node = action.attrib["on_node"]
+        for resource in action.iterfind("primitive[@long-id]"):
+            name, numbered = resource.attrib["id"], resource.attrib["long-id"]
+            if (node, numbered) in history and (node, name) not in history:
+                history[node, name] = history.pop((node, numbered))
+                history[node, name].set("id", name)
+                _score_copy(cib, node, numbered, name)
+
+
 def _simulate(names: list[str], premise: Premise) -> str:
     cib = ElementTree.fromstring(must("cibadmin", "--query"))
     if premise is Premise.IDEAL:
@@ -90,14 +135,14 @@ def _simulate(names: list[str], premise: Premise) -> str:
         if state.get("uname") in names:
             _attribute_set(state, "shutdown", str(int(time.time())))
     with tempfile.TemporaryDirectory() as directory:
-        before, after = Path(directory, "before.xml"), Path(directory, "after.xml")
-        before.write_bytes(ElementTree.tostring(cib))
+        _history_rename(cib, Path(directory))
+        file = Path(directory, "before.xml")
+        file.write_bytes(ElementTree.tostring(cib))
         # A new cluster needs a second transition for what depends on a promotion.
         for _ in range(2 if premise is Premise.IDEAL else 1):
-            must("env", f"TMPDIR={directory}", "crm_simulate", "--quiet", "--simulate",
-                 f"--xml-file={before}", f"--save-output={after}")
-            after.replace(before)
-        return pacemaker.status_xml(CIB_file=str(before))
+            _scheduler_run(file, "--simulate")
+        # crm_mon 2.1.5 crashes on the history of an instance number that is no longer in use.
+        return pacemaker.status_xml("--exclude=failcounts,operations", CIB_file=str(file))
 
 
 def forecast(names: list[str], premise: str) -> dict[str, str]:
