@@ -252,7 +252,9 @@ class Pacemaker21(Case):
 
     def test_a_stop_that_the_simulation_cannot_complete_may_hang(self) -> None:
         with patch.object(self, "forecast", return_value={"error": "Transition failed: x"}):
-            self.assertRegex(self.verdict(HEALTHY, [1]), "(?s)^refuse: .*may hang.*unmanaged")
+            said = self.verdict(HEALTHY, [1])
+        self.assertRegex(said, "(?s)^refuse: .*may hang.*crm_simulate .*--node-down=n1")
+        self.assertNotIn("cause", said)
 
     def test_the_last_promotable_instance(self) -> None:
         unscored = re.sub(r'(<node name="n2">\s*<attribute [^>]* value=)"5"', r'\1"-1"', HEALTHY)

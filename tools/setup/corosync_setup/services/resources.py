@@ -15,7 +15,7 @@ def _pending_advice(nodes: Collection[str]) -> str:
     return f"Start Pacemaker on {listed(nodes)} first, because a pending node can block starts."
 
 
-def _reasons_advice(leaving: Collection[str]) -> str:
+def reasons_advice(leaving: Collection[str]) -> str:
     return " ".join(["To see the scheduler's reasons, run: crm_simulate --live-check --run",
                      *(f"--node-down={node}" for node in sorted(leaving)),
                      "--show-scores --show-utilization"])
@@ -155,7 +155,7 @@ class Resources(Status):
         failed = self.all[name].failed & others
         paused = (self.maintained | self.standby) & others
         if others - failed - paused:
-            return f". {_reasons_advice(leaving)}"
+            return f". {reasons_advice(leaving)}"
         causes = ([f"it has failed on {listed(failed)}"] * bool(failed)
                   + [f"of the maintenance or standby of {listed(paused)}"] * bool(paused))
         return (f", because {', and because '.join(causes)}. "

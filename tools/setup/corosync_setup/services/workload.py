@@ -18,15 +18,15 @@ from ..judge import Danger
 from ..run import Run, say
 from . import pacemaker
 from .replicas import Group
-from .resources import Resources
+from .resources import Resources, reasons_advice
 
 WORK_S = pacemaker.STOP_PATIENCE_S      # a resource is starting, or a replica fetches the state
 PROGRAM_S = 60      # a replica reconnects, or its program starts again
 GIVEN_UP_S = 2      # Pacemaker can be idle for a moment before it reacts to a failure
 CURRENT_S = 2       # an older observation is repeated before a node leaves
 
-BLOCKED_HINT = ("\nPacemaker could not complete the stop in the simulation, so the real stop may "
-                "hang. The usual cause is an unmanaged or blocked resource.")
+INCOMPLETE = ("Pacemaker could not complete its actions in the simulation, so the real stop may "
+              "hang, or leave resources stopped.")
 
 
 class ForecastError(Exception):
@@ -97,7 +97,8 @@ class Workload:
         except ForecastError as error:
             has_services = any(names.intersection(each.running) for each in now.all.values()
                                if not each.is_fence_device)
-            hint = BLOCKED_HINT if "Transition failed" in str(error) else ""
+            is_incomplete = "Transition failed" in str(error)
+            hint = f"\n{INCOMPLETE} {reasons_advice(names)}" if is_incomplete else ""
             return [Danger("unchecked placement", "It was not checked where the resources would "
                            f"run: {error}{hint}",
                            Check.UNCHECKED_PLACEMENT if has_services else None)]
