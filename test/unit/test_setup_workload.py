@@ -10,6 +10,7 @@ import functools
 import io
 import itertools
 import re
+import subprocess
 import sys
 import time
 import unittest
@@ -21,8 +22,10 @@ sys.dont_write_bytecode = True
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / "tools/setup"))
 from corosync_setup import Failure, judge  # noqa: E402
+from corosync_setup.agent import pacemaker as agent_pacemaker  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.common.cib import Premise  # noqa: E402
+from corosync_setup.common.programs import must  # noqa: E402
 from corosync_setup.common.waiting import Overdue  # noqa: E402
 from corosync_setup.judge import Picture  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
@@ -448,6 +451,15 @@ class Waits(Case):
         unclean = HEALTHY.replace('unclean="false"', 'unclean="true"', 1)
         self.plan({0: {"dc": "S_TRANSITION_ENGINE", "resources": unclean}}).rest_await()
         self.assertLess(self.now, 10)
+
+
+class SilentPrograms(unittest.TestCase):
+    def test_a_failure_without_output_is_explained(self) -> None:
+        for code, expected in (-11, "signal 11"), (3, "exit status is 3"):
+            done = subprocess.CompletedProcess(["crm_mon"], code, "", "")
+            with patch("subprocess.run", return_value=done), patch("shutil.which"):
+                for ask in agent_pacemaker.status_xml, lambda: must("crm_simulate"):
+                    self.assertRaisesRegex(Failure, expected, ask)
 
 
 unittest.main()

@@ -12,7 +12,7 @@ from .. import Failure
 from ..common import delays
 from ..common.cib import CIB_FILE, forgetting, xml_read
 from ..common.crm_mon import Status
-from ..common.programs import command, command_within, must
+from ..common.programs import command, command_within, ending, must
 from .core import Agent, Requests
 
 STATUS_S = 30
@@ -48,7 +48,7 @@ def status_xml(*options: str, **environment: str) -> str:
                           "--exclude=fencing", *options, **environment)
     if done.returncode != 0:
         errors = re.findall(r"<error>(.*?)</error>", done.stdout, re.S)
-        raise Failure(f"crm_mon failed: {' '.join(errors) or done.stderr.strip()}")
+        raise Failure(f"crm_mon failed: {' '.join(errors) or done.stderr.strip() or ending(done)}")
     return done.stdout
 
 

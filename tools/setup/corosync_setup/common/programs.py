@@ -26,8 +26,16 @@ def command(*words: str, **environment: str) -> subprocess.CompletedProcess[str]
     return command_within(100, *words, **environment)
 
 
+def ending(done: subprocess.CompletedProcess[str]) -> str:
+    """Explains the failure of a program that has printed nothing."""
+    if done.returncode < 0:
+        return f"It was ended by signal {-done.returncode}."
+    return f"Its exit status is {done.returncode}."
+
+
 def must(*words: str) -> str:
     done = command(*words)
     if done.returncode != 0:
-        raise Failure(f"'{' '.join(words)}' failed: {(done.stderr or done.stdout).strip()}")
+        reason = (done.stderr or done.stdout).strip() or ending(done)
+        raise Failure(f"'{' '.join(words)}' failed: {reason}")
     return done.stdout
