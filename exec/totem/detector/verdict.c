@@ -145,7 +145,9 @@ verdicts_adopt(struct totem *t, uint32_t from)
 {
 	const struct row *row = &t->peer[from].row;
 	const struct nodebits named = nodebits_or(row->accused, row->unanswered);
-	const struct nodebits fresh = nodebits_minus(nodebits_and(named, t->gather.mates),
+	/* We would otherwise prefer a joining node to the member that has excluded it. */
+	const struct nodebits involved = nodebits_or(t->gather.mates, t->gather.proposal);
+	const struct nodebits fresh = nodebits_minus(nodebits_and(named, involved),
 	    t->gather.accused);
 	const bool is_named_too = nodebits_has(&named, SELF)
 	    || missing_is_recent(t, t->watch[from].receipt.reported_us_ns);
