@@ -43,13 +43,19 @@ may_disturb(const struct totem *t, uint32_t slot)
 	return peer->paths.answers.points > 0 || !peer_is_sound(t, slot);
 }
 
+/* A probe that is still on its way does not count, or the time would pass only between probes. */
+static bool
+owes_answer(const struct totem *t, const struct answers *answers)
+{
+	return answers->answered != answers->asked
+	    && t->now_ns >= answers->owed_ns + 2 * answers->trip_ns;
+}
+
 /* Losses and delays are the matter of stall.c.  A fault of another member changes proposals, which
  * is a good reason not to answer.  A newcomer that only multicast reaches answers no probe. */
 static bool
 has_no_excuse(const struct totem *t, uint32_t slot)
 {
-	const struct answers *answers = &t->peer[slot].paths.answers;
-
 	if (totem_ring_level(t) < TOTEM_LEVEL_BOUNDS)
 		return true;
 	if (is_unreachable(t, slot))
@@ -57,7 +63,7 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 	for (uint32_t other = 1; other < t->peer_count; other++)
 		if (may_disturb(t, other))
 			return false;
-	return answers->answered == answers->asked;
+	return !owes_answer(t, &t->peer[slot].paths.answers);
 }
 
 /* Measure how long members do not answer although they are heard.  Time in which a member was
