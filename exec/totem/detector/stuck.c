@@ -53,16 +53,33 @@ is_recovery_too_long(const struct totem *t)
 	    && could_have_quorum(t, (struct side) { .without = slot });
 }
 
+/* One missing frame can hide a later one, which another member has lacked for just as long.  So the
+ * frames that were numbered while the aru stood still keep that age when it moves on. */
+static void
+age_inherit(struct stuck *stuck, const struct stuck *before, const struct wire_token *token)
+{
+	if (before->old_ns < before->since_ns && seq_lt(token->aru, before->old_seq)) {
+		stuck->old_seq = before->old_seq;
+		stuck->old_ns = before->old_ns;
+	} else if (before->rounds >= SIZE_ROUNDS && seq_lt(token->aru, token->seq)) {
+		stuck->old_seq = token->seq;
+		stuck->old_ns = before->since_ns;
+	}
+	stuck->blocks = before->blocks && stuck->old_ns < stuck->since_ns;
+}
+
 /* Starts to watch the token's present aru.  If the programs' messages reach all members again, all
  * earlier evidence is discarded. */
 static void
 place_note(struct totem *t, const struct wire_token *token)
 {
-	const bool has_moved = t->order.stuck.owner != 0 && token->aru != t->order.stuck.aru;
+	const struct stuck before = t->order.stuck;
+	const bool has_moved = before.owner != 0 && token->aru != before.aru;
 	const bool serves = t->state == TOTEM_OPERATIONAL && t->app_open;
 
 	t->order.stuck = (struct stuck) { .aru = token->aru, .owner = token->aru_owner,
-	    .since_ns = t->now_ns, .seen_ns = t->now_ns };
+	    .since_ns = t->now_ns, .seen_ns = t->now_ns, .old_ns = t->now_ns };
+	age_inherit(&t->order.stuck, &before, token);
 	if (t->missing.has_evidence && serves && (has_moved || token->aru_owner == 0)
 	    && !report_is_missing(t))
 		missing_forget_all(t);
@@ -90,12 +107,12 @@ static void
 ring_throttle(struct totem *t)
 {
 	struct stuck *stuck = &t->order.stuck;
-	const uint64_t age_ns = t->now_ns - stuck->since_ns;
+	const uint64_t age_ns = t->now_ns - stuck->old_ns;
 
 	if (stuck->rounds >= SIZE_ROUNDS)
-		stuck->blocks = age_ns >= HALVES * HALF_NS;
+		stuck->blocks |= age_ns >= HALVES * HALF_NS;
 	else if (stuck->rounds >= SLOW_BLOCK_ROUNDS)
-		stuck->blocks = age_ns >= HALVES * HALF_SLOW_NS;
+		stuck->blocks |= age_ns >= HALVES * HALF_SLOW_NS;
 	if (stuck->brakes)
 		return;
 	stuck->brakes = stuck_has_waited(t, HALVES);
