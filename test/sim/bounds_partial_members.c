@@ -212,6 +212,9 @@ partial_quarantine_check(struct run *run, uint32_t keeper, uint32_t node, uint64
 	if (is_unheard(episode) && episode->has_lasted
 	    && EXCUSED("partial: a node is silent or unheard for the failure timeout"))
 		return;
+	if (is_unheard(episode) && (run->partial.started >> keeper & 1) != 0
+	    && EXCUSED("partial: a daemon that starts during the fault never hears the node"))
+		return;
 	if (is_retry && EXCUSED("partial: a faulty node that is no member waits a second"))
 		return;
 	violation_note(run, VIOLATION_NEEDED_QUARANTINED, 0, 1u << node,

@@ -217,12 +217,22 @@ ring_can_do_without(const struct totem *t, struct nodebits nodes, uint64_t answe
 	return can_do_without(t, nodebits_or(nodes, outside), answered_ns);
 }
 
-/* A node outside the ring may answer probes although its disk hangs or its JOINs are lost. */
+/* Whether a member has had the time to join the present gathering, and still does not fit in. */
+static bool
+stays_unfit(const struct totem *t, uint32_t slot)
+{
+	if (t->state != TOTEM_GATHER || nodebits_has(&t->gather.proposal, slot))
+		return false;
+	return peer_grade(t, slot) == GRADE_PROMPT
+	    && t->now_ns >= t->peer[slot].awaited_ns + probing_ns(t);
+}
+
+/* A node may answer probes although its disk hangs or its JOINs are lost. */
 static bool
 cannot_join(const struct totem *t, uint32_t slot)
 {
 	if (peer_is_member(t, slot))
-		return false;
+		return stays_unfit(t, slot);
 	return !peer_row_fresh(t, slot) || !nodebits_has(&t->peer[slot].row.hears, SELF);
 }
 
@@ -289,7 +299,11 @@ missing_judge(const struct totem *t, uint32_t slot)
 void
 missing_observe_node(struct totem *t, uint32_t slot, enum missing_kind kind, uint64_t earliest_ns)
 {
-	missing_add(t, slot, &(struct missing) { .kind = kind, .since_ns = t->now_ns,
+	/* Missing answers become evidence only after the failure timeout, which counts too. */
+	const uint64_t age_ns = kind == MISSING_ANSWER ? totem_verdict_ns(&t->timing) : 0;
+
+	missing_add(t, slot, &(struct missing) { .kind = kind,
+	    .since_ns = t->now_ns - ns_sooner(age_ns, t->now_ns),
 	    .earliest_ns = earliest_ns, .observer_id = t->config.node_id });
 }
 
