@@ -57,10 +57,14 @@ peer_grade(const struct totem *t, uint32_t slot)
 	    /* is_overdue= */ t->now_ns >= peer_due_ns(t, slot));
 }
 
+/* A member counts as silent only from one round trip after its last answer, because after an outage
+ * of this node the next answer takes that long. */
 bool
 peer_was_silent_at(const struct totem *t, uint32_t slot, uint64_t at_ns, uint64_t for_ns)
 {
-	return peer_grade(t, slot) == GRADE_SILENT && at_ns > peer_sound_ns(t, slot) + for_ns;
+	const uint64_t since_ns = peer_sound_ns(t, slot) + t->peer[slot].paths.answers.steady_ns;
+
+	return peer_grade(t, slot) == GRADE_SILENT && at_ns > since_ns + for_ns;
 }
 
 bool

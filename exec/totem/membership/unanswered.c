@@ -43,12 +43,14 @@ may_disturb(const struct totem *t, uint32_t slot)
 	return peer->paths.answers.points > 0 || !peer_is_sound(t, slot);
 }
 
-/* A probe that is still on its way does not count, or the time would pass only between probes. */
+/* A prompt node gets two round trips for a probe, or the time would pass only between probes.  A
+ * slow one owes each answer at once, because its reply to the commit message may be as late. */
 static bool
 owes_answer(const struct totem *t, const struct answers *answers)
 {
-	return answers->answered != answers->asked
-	    && t->now_ns >= answers->owed_ns + 2 * answers->trip_ns;
+	const uint64_t grace_ns = answer_was_prompt(answers) ? 2 * answers->trip_ns : 0;
+
+	return answers->answered != answers->asked && t->now_ns >= answers->owed_ns + grace_ns;
 }
 
 /* Losses and delays are the matter of stall.c.  A fault of another member changes proposals, which
