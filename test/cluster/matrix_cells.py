@@ -47,7 +47,8 @@ STEPS = {"leave": ["stop"], "join": ["start", "restart-one"],
 # These are executed in addition: known ways to lose quorum or all instances of a resource.
 REGRESSIONS = ["three/stopped+votes@1/sync-from", "three/revoted/stop",
                "pair/stopped+blocked/start", "three/failing/restart",
-               "pair/maintenance/restart", "pair/mirrored/restart", "pair/managed/add"]
+               "pair/maintenance/restart", "pair/mirrored/restart", "pair/managed/add",
+               "device/votes@all/restart-one"]
 
 
 def loads(change: Change) -> Effect:

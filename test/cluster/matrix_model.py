@@ -235,6 +235,11 @@ class Cluster:
             self.harms.add(OLD_FILE)
         if "renamed" in self.faults:
             self.harms.add(TWO_NAMES)
+        # The merged ring has no vote of the device at first.
+        is_unloaded = any(file.voters() != self.files[node].voters()
+                          for file in self.members.values())
+        if is_unloaded and self.files[node].votes_needed() > len(self.members) + 1:
+            self.harms.add(NO_QUORUM)
         self.members[node] = self.files[node]
         if node == DISTURBED and "names" in self.faults:
             self.members[node] = EDITS["address"](self.files[node])

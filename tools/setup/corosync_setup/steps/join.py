@@ -11,6 +11,7 @@ from ..cluster import equal_check
 from ..common.checks import Check, Refusal, refusing
 from ..common.constants import QDEVICE
 from ..common.fencing import DISK_UNKNOWN
+from ..common.quorum import DEVICE
 from ..common.waiting import Overdue, until
 from ..host import Host, Unreachable, call_all
 from ..judge import Danger, Picture, triggered_by_start
@@ -160,6 +161,21 @@ class Join(Step):
                               "Restore the previous file, and run: "
                               + plan.options.line("sync", "--from", "NODE"))
 
+    def _votes_check(self, plan: Plan, before: Picture) -> None:
+        """Refuses a start whose new votes would interrupt the quorum of the running nodes.
+
+        The merged ring has no vote of the quorum device at first, so it must not need one.
+        """
+        joined = self._joined(before)
+        if joined.rules.has_voters_of(before.rules) or not before.has_quorum:
+            return
+        with plan.options.checking(Check.QUORUM):
+            if joined.answer.quorum == DEVICE:
+                raise Failure(f"The file of {self.file.host.name} has other votes than the running "
+                              "nodes use. They would have no quorum until the quorum device votes "
+                              "again. Restore the previous votes, or first run: "
+                              + plan.cluster.options.line("sync"))
+
     def _provider_check(self, plan: Plan) -> None:
         """Refuses to start Pacemaker without a quorum provider, because it would keep failing."""
         with plan.options.checking(Check.NO_PROVIDER):
@@ -232,6 +248,7 @@ class Join(Step):
         for number in joining:
             for peer in self._peers(plan):
                 self._file_check(plan, number, peer)
+        self._votes_check(plan, before)
         if self.starting and self.file.is_encrypted:
             self._key_check(plan)
         call_all([host for number, host in self.starting.items()
