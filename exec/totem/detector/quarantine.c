@@ -66,6 +66,29 @@ quarantine_demands_test(const struct totem *t, uint32_t slot)
 	    && quarantine_is_affordable(t, slot);
 }
 
+/* A member that has formed a ring without us no longer knows of our verdict.  It would have to
+ * choose between that node and us. */
+static bool
+is_proposed_by_later_ring(const struct totem *t, uint32_t slot)
+{
+	for (uint32_t other = 1; other < t->peer_count; other++) {
+		const struct row *row = &t->peer[other].row;
+		const bool is_wanted = nodebits_has(&t->gather.proposal, other);
+		const bool is_later = peer_row_fresh(t, other) && row_has_moved_on(t, row);
+
+		if (is_wanted && is_later && nodebits_has(&row->proposed, slot))
+			return true;
+	}
+	return false;
+}
+
+/* If the node could return before a ring has formed, two faulty nodes could take turns. */
+static bool
+awaits_next_ring(const struct totem *t, uint32_t slot)
+{
+	return nodebits_has(&t->gather.accused, slot) && !is_proposed_by_later_ring(t, slot);
+}
+
 bool
 quarantine_keeps_out(const struct totem *t, uint32_t slot)
 {
@@ -75,8 +98,7 @@ quarantine_keeps_out(const struct totem *t, uint32_t slot)
 		return true;
 	if (watch->quarantine_kind != QUARANTINE_MISSING)
 		return watch->quarantine_kind == QUARANTINE_STRICT && quarantine_runs(t, slot);
-	/* If the node could return before a ring has formed, two faulty nodes could take turns. */
-	if (!quarantine_runs(t, slot) && !nodebits_has(&t->gather.accused, slot))
+	if (!quarantine_runs(t, slot) && !awaits_next_ring(t, slot))
 		return false;
 	return quarantine_is_affordable(t, slot);
 }
