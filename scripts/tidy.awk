@@ -109,11 +109,15 @@ function layers_define(    parts)
 	may["exec/engines/*"] = "system public corosync/engine corosync/ipc exec/base"
 	may["lib/*"] = "system public corosync/ipc lib/client"
 	may["lib/confdb"] = may["lib/*"] " lib/cmap/cmap_calls.h"
+	may["lib/replica/core"] = "memory assert.h endian.h stdarg.h stdio.h sys/queue.h" \
+	    " corosync/replica.h corosync/ipc/operator_wire.h"
+	may["lib/replica/disk"] = "system lib/client lib/replica/core"
+	may["lib/replica/driver"] = may["lib/*"] " lib/replica/core lib/replica/disk"
 	may["tools/*"] = "system public tools/common"
 	may["tools/fplay"] = may["tools/*"] " exec/config/parse.h"
 	may["tools/quorumtool"] = may["tools/*"] " corosync/ipc lib/client" \
 	    " exec/engines/votequorum/votequorum_predict.h"
-	may["tools/replicatool"] = may["tools/*"] " corosync/ipc lib/replica"
+	may["tools/replicatool"] = may["tools/*"] " corosync/ipc lib/replica/core lib/replica/disk"
 	may["tools/witness"] = "system exec/base"
 	may["examples"] = "system public corosync/engine"
 	may["include"] = "system public corosync/engine corosync/ipc"
@@ -175,7 +179,7 @@ function layer_breach(room, name, angle,    row, words)
 
 function room_of(file)
 {
-	if (!match(file, /^(exec\/engines|exec|lib|tools)\/[^\/]*\//))
+	if (!match(file, /^(exec\/engines|exec|lib\/replica|lib|tools)\/[^\/]*\//))
 		match(file, /^[^\/]*\//)
 	return substr(file, 1, RLENGTH - 1)
 }
@@ -243,7 +247,7 @@ function check_calls()
 		ban("exit", "", "return a negative errno; only exec/daemon/main.c ends the process")
 	ban("exit", "^lib/", "return a cs_error_t; a library never ends its process")
 	# These end only the processes that they have made.
-	if (FILENAME !~ /^lib\/(sam\/sam_(supervisor|instance)|replica\/snapshot)\.c$/)
+	if (FILENAME !~ /^lib\/(sam\/sam_(supervisor|instance)|replica\/driver\/snapshot)\.c$/)
 		ban("_exit", "^lib/", "return a cs_error_t; a library never ends its process")
 	ban("abort", "^lib/", "return a cs_error_t; a library never ends its process")
 }

@@ -1,23 +1,28 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # .so.1.  The simulator and corosync-replicatool link the parts that need no daemon.
 noinst_LTLIBRARIES += libreplicaparts.la
-libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica/core.c \
-	lib/replica/core.h lib/replica/directory.c lib/replica/directory.h lib/replica/durable.c \
-	lib/replica/election.c lib/replica/fetch.c lib/replica/health.c lib/replica/hello.c \
-	lib/replica/journal.c lib/replica/journal.h lib/replica/lease.c lib/replica/lineage.c \
-	lib/replica/load.c lib/replica/log.c lib/replica/log.h lib/replica/mend.c \
-	lib/replica/offer.c lib/replica/process.c lib/replica/process.h lib/replica/requests.c \
-	lib/replica/rivals.c lib/replica/round.c lib/replica/skip.c lib/replica/status.c \
-	lib/replica/store.c lib/replica/store.h lib/replica/upkeep.c lib/replica/view.c \
-	lib/replica/wire.h lib/replica/answers.c lib/replica/operator.h lib/replica/parts.h \
-	lib/replica/backlog.c lib/replica/suspect.c lib/replica/suspect.h lib/replica/pace.c \
-	lib/replica/voters.c lib/replica/node_history.c
+libreplicaparts_la_SOURCES = lib/replica/core/answers.c lib/replica/core/backlog.c \
+	lib/replica/core/check.c lib/replica/core/close.c lib/replica/core/core.c \
+	lib/replica/core/core.h lib/replica/core/durable.c lib/replica/core/election.c \
+	lib/replica/core/fetch.c lib/replica/core/health.c lib/replica/core/hello.c \
+	lib/replica/core/lease.c lib/replica/core/lineage.c lib/replica/core/log.c \
+	lib/replica/core/log.h lib/replica/core/node_history.c lib/replica/core/offer.c \
+	lib/replica/core/operator.h lib/replica/core/pace.c lib/replica/core/parts.h \
+	lib/replica/core/requests.c lib/replica/core/rivals.c lib/replica/core/round.c \
+	lib/replica/core/skip.c lib/replica/core/status.c lib/replica/core/suspect.c \
+	lib/replica/core/suspect.h lib/replica/core/view.c lib/replica/core/voters.c \
+	lib/replica/core/wire.h lib/replica/disk/directory.c lib/replica/disk/directory.h \
+	lib/replica/disk/journal.c lib/replica/disk/journal.h lib/replica/disk/load.c \
+	lib/replica/disk/mend.c lib/replica/disk/process.c lib/replica/disk/process.h \
+	lib/replica/disk/store.c lib/replica/disk/store.h lib/replica/disk/suspect_files.c \
+	lib/replica/disk/suspect_files.h lib/replica/disk/upkeep.c
 lib_LTLIBRARIES += libcorosync_replica.la
-libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
-	lib/replica/crash.c lib/replica/reentry.c lib/replica/unfinished.c \
-	lib/replica/mark.c lib/replica/mark.h \
-	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \
-	lib/replica/operator.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
+libcorosync_replica_la_SOURCES = lib/replica/driver/callbacks.c \
+	lib/replica/driver/connection.c lib/replica/driver/crash.c lib/replica/driver/disk.c \
+	lib/replica/driver/mark.c lib/replica/driver/mark.h lib/replica/driver/nodes.c \
+	lib/replica/driver/notes.c lib/replica/driver/older.c lib/replica/driver/operator.c \
+	lib/replica/driver/reentry.c lib/replica/driver/replica.c lib/replica/driver/shell.h \
+	lib/replica/driver/snapshot.c lib/replica/driver/unfinished.c
 # The cleanup handlers must also run when a callback throws an exception of C++.
 libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -fexceptions
 # Threads of the library may outlive a handle, so it is never unloaded.

@@ -5,7 +5,7 @@
  * and catch up.  The input changes the words of messages on their way.  Such lies may end the
  * agreement, but no core may crash, hang or leak.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/core/core.h"
 #include "test/fuzz/input.h"
 
 #define CORES		2u

@@ -9,7 +9,7 @@
 #include <corosync/cmap.h>
 
 #include "lib/cfg/cfg_private.h"
-#include "lib/replica/shell.h"
+#include "lib/replica/driver/shell.h"
 #include "test/fuzz/input.h"
 
 #define ROOM	3u		/* of the caller's arrays */
@@ -172,7 +172,7 @@ key_give(char key[CMAP_KEYNAME_MAXLEN + 1])
 #define cmap_iter_next(handle, keys, key, len, type)	key_give(key)
 #define cmap_iter_finalize(handle, keys)	(keys)
 #define cmap_get_uint32(handle, key, number)	((void) (handle), CS_ERR_NOT_EXIST)
-#include "lib/replica/nodes.c"
+#include "lib/replica/driver/nodes.c"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)

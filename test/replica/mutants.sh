@@ -48,7 +48,7 @@ mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
 	case $4 in
 	refusals) source=tools/replicatool/$4.c object=$work/mistakes/tool_$4.o ;;
 	crashes) source=test/replica/$4.c object=$work/mistakes/$4.o ;;
-	*) source=lib/replica/$4.c object=$work/$4.o ;;
+	*) source=$(cd "$top" && echo lib/replica/*/"$4.c") object=$work/$4.o ;;
 	esac
 	printf -- '--- replace\n%s\n--- with\n%s\n--- end\n' "$5" "$6" > "$work/mutant"
 	awk -f "$top/test/mutants/mutate.awk" "$work/mutant" "$top/$source" \
@@ -66,10 +66,11 @@ mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
 	ok "$2: ${said#not ok*- }" test "$status" = 0
 }
 
-for name in backlog pace voters \
-    answers check close core durable election fetch health hello journal lease lineage \
-    load log mend node_history offer requests rivals round skip status store suspect upkeep view; do
-	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
+for source in "$top"/lib/replica/core/*.c; do
+	compile "$source" "$work/$(basename "$source" .c).o" || exit 1
+done
+for name in journal load mend store suspect_files upkeep; do
+	compile "$top/lib/replica/disk/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
 for name in sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \

@@ -4,7 +4,7 @@
  * corosync-replicatool in the simulator.  Its refusals and the answers of the replicas are the real
  * ones, and its messages take no time.
  */
-#include "lib/replica/operator.h"
+#include "lib/replica/core/operator.h"
 #include "test/replica/mistakes.h"
 
 uint64_t choice_count, order_count;

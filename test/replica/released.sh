@@ -14,6 +14,8 @@ if ! git -C "$top" archive 331babee lib/replica 2> /dev/null | tar -x -C "$work"
 	echo "1..0 # SKIP The source tree has no history."
 	exit 77
 fi
+# That release has all its headers in one folder.
+ln -s . "$work/lib/replica/core" && ln -s . "$work/lib/replica/disk" || exit 99
 set --
 for name in answers check close core durable election fetch hello journal lease load log offer \
     requests round skip status store view; do

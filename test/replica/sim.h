@@ -5,7 +5,7 @@
  */
 #ifndef TEST_REPLICA_SIM_H
 #define TEST_REPLICA_SIM_H
-#include "lib/replica/store.h"
+#include "lib/replica/disk/store.h"
 #include "test/replica/history.h"
 #include "test/replica/simdisk.h"
 #include "test/support/tally.h"

@@ -7,7 +7,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "lib/replica/store.h"
+#include "lib/replica/disk/store.h"
 #include "test/replica/simdisk.h"
 
 #define MARKS_AT	152u

@@ -5,7 +5,7 @@
  */
 #ifndef TEST_SIMDISK_H
 #define TEST_SIMDISK_H
-#include "lib/replica/journal.h"
+#include "lib/replica/disk/journal.h"
 
 #define SIMDISK_NAMES	6
 #define SIMDISK_FILES	(2 * SIMDISK_NAMES + 1)

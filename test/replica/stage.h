@@ -5,7 +5,7 @@
  */
 #ifndef TEST_REPLICA_STAGE_H
 #define TEST_REPLICA_STAGE_H
-#include "lib/replica/operator.h"
+#include "lib/replica/core/operator.h"
 
 #define REPLICAS	6
 #define LEASE_MS	1000

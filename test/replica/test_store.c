@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "lib/replica/store.h"
+#include "lib/replica/disk/store.h"
 #include "test/replica/simdisk.h"
 
 static struct simdisk disk;

@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "lib/replica/operator.h"
+#include "lib/replica/core/operator.h"
 #include "test/support/libcheck.h"
 
 #define STATE_BYTES	(2 * OPERATOR_PIECE_BYTES + 1)

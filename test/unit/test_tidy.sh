@@ -318,6 +318,13 @@ exec/daemon/bad.c "exec/engines/cpg/cpg_group.h"
 exec/daemon/bad.c "lib/client/client.h"
 lib/cpg/bad.c "exec/base/buf.h"
 lib/cpg/bad.c <qb/qbipcc.h>
+lib/replica/core/bad.c <time.h>
+lib/replica/core/bad.c <corosync/cpg.h>
+lib/replica/core/bad.c "lib/replica/disk/journal.h"
+lib/replica/core/bad.c "lib/replica/driver/shell.h"
+lib/replica/disk/bad.c "lib/replica/driver/shell.h"
+lib/replica/disk/bad.c <corosync/cpg.h>
+tools/replicatool/bad.c "lib/replica/driver/shell.h"
 lib/cpg/bad.c <corosync/engine/engine.h>
 tools/top/bad.c "lib/client/client.h"
 tools/top/bad.c "exec/base/buf.h"

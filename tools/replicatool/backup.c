@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "lib/replica/parts.h"
+#include "lib/replica/core/parts.h"
 #include "tools/replicatool/replicatool.h"
 
 #define ATTEMPTS_MAX	5

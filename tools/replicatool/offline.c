@@ -8,9 +8,9 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "lib/replica/directory.h"
-#include "lib/replica/store.h"
-#include "lib/replica/suspect.h"
+#include "lib/replica/disk/directory.h"
+#include "lib/replica/disk/store.h"
+#include "lib/replica/disk/suspect_files.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
 

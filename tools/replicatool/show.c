@@ -3,7 +3,7 @@
  *
  * The command status, for people, as JSON, and in the text format of Prometheus.
  */
-#include "lib/replica/parts.h"
+#include "lib/replica/core/parts.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
 

@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Finds a replica whose state differs.  A note in the order of the group names a place in the log.
+ * Each replica sends a hash of its digest at that place, and judges only itself.
+ *
+ * A copy repeats the faults of its donor.  So its digest counts only after a check has confirmed
+ * it.  Until then it travels in a note that older replicas ignore.  Nor may a copy replace one
+ * side of a dispute, which may be the last correct state.
+ */
+#include "lib/replica/core/parts.h"
+
+#define CHECK_PAUSE_NS	(3 * SEC_NS)	/* after the last note of a check */
+
+void
+core_digest_made(struct core *core, const void *digest, size_t len)
+{
+	uint64_t hash = UINT64_C(0xcbf29ce484222325);	/* FNV-1a */
+
+	if (core->check.state != CHECK_MAKING)
+		return;
+	for (size_t i = 0; i < len; i++)
+		hash = (hash ^ ((const uint8_t *) digest)[i]) * UINT64_C(0x100000001b3);
+	core->check.hash = most(hash, 1);
+	core->check.state = CHECK_MADE;
+}
+
+void
+check_fail(struct core *core, const char *what)
+{
+	core_stop(core, "The state of this replica differs from that of the others: %s. %s", what,
+	    core->settings.durable ? "Move its directory away, and start it again."
+	    : "Start it again.");
+	core->status.cause = REPLICA_CAUSE_DIFFERS;
+}
+
+static void
+state_keep(struct core *core)
+{
+	core_hold(core, REPLICA_CAUSE_CONFLICT, "The digests have differed, and the others may "
+	    "have copied a wrong state. Keep this replica, and run corosync-replicatool backup "
+	    "NAME FILE --node %u", core->status.nodeid);
+}
+
+/* Only better logs count, so that two replicas cannot each rely on the state of the other. */
+void
+check_begin(struct core *core, const struct verdict *verdict, const struct hello *own)
+{
+	const struct voters *voters = &election_base(verdict)->electorate.set[NEW];
+	uint32_t weight = 0;
+
+	for (uint32_t i = 0; i < core->round.hello_count; i++) {
+		const struct hello *hello = core->round.hello[i];
+
+		if (hello->id != own->id && hello_follows(hello, verdict->source)
+		    && hello_is_better(hello, own) && !hello_has(hello, HELLO_UNCONFIRMED))
+			weight += voters_weight_of(voters, hello->id);
+	}
+	core->check.majority_is_ahead = 2 * weight > voters_total(voters);
+	core->check.has_lost_vote |= hello_is_among(own, &core->electorate.set[NEW])
+	    && !hello_is_among(own, voters);
+}
+
+/* A majority of confirmed voters includes a correct one.  A restore is the operator's decision. */
+bool
+check_admits_snapshot(struct core *core)
+{
+	if (!core->is_undecided || !core->settings.digests || core->origin != core->view.origin
+	    || (core->check.majority_is_ahead && !core->check.has_lost_vote))
+		return true;
+	state_keep(core);
+	return false;
+}
+
+static bool
+hash_has_majority(const struct voters *voters, uint64_t hash, bool with_copies)
+{
+	uint32_t weight = 0;
+
+	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
+		if (v->hash == hash && (with_copies || !v->is_unconfirmed))
+			weight += voter_weight(voters, v);
+	return hash != 0 && 2 * weight > voters_total(voters);
+}
+
+static uint32_t
+hash_count(const struct voters *voters, uint64_t hash)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		count += voters->voter[i].hash == hash;
+	return count;
+}
+
+static bool
+hash_is_opposed(const struct voters *voters, uint64_t hash)
+{
+	return hash_count(voters, hash) + hash_count(voters, 0) < voters->count;
+}
+
+/* An absent voter, or a member without a vote, may have the other side of a dispute. */
+static void
+check_judge(struct core *core)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+	const uint64_t own = core->check.hash;
+	const bool all_agree = hash_count(voters, own) >= most(voters->count, core->member_count);
+
+	if (all_agree || hash_has_majority(voters, own, false)) {
+		core->disk.serial += core->is_unconfirmed || core->is_undecided;
+		core->is_undecided = core->check.has_lost_vote = false;
+		core->is_unconfirmed = core->check.disputed = false;
+		return;
+	}
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (hash_has_majority(voters, voters->voter[i].hash, false)) {
+			if (core->check.has_lost_vote)
+				state_keep(core);
+			else
+				check_fail(core, "the majority has another digest");
+			return;
+		}
+	if (hash_is_opposed(voters, own)) {
+		core->disk.serial += !core->is_undecided;
+		core->is_undecided = core->check.disputed = true;
+	}
+}
+
+/* A program that lags finishes its check, and misses the next ones. */
+void
+check_deliver(struct core *core, uint64_t sender, const struct wire_note *note, uint64_t now_ns)
+{
+	struct voters *voters = &core->view.electorate.set[NEW];
+	struct check *check = &core->check;
+	const bool is_digest = note->kind == NOTE_DIGEST || note->kind == NOTE_COPY_DIGEST;
+
+	if (note->kind == NOTE_CHECK && note->check == check->count + 1) {
+		check->count++;
+		check->next_ns = now_ns + CHECK_PAUSE_NS;
+		if (!core->settings.digests || !core->view.synced || check->state != CHECK_NONE)
+			return;
+		/* Only the end of a check shows that the other side has left. */
+		if (hash_has_majority(voters, check->hash, true))
+			check->disputed &= hash_is_opposed(voters, check->hash);
+		check->state = CHECK_WANTED;
+		check->number = check->count;
+		check->index = core->log.end;
+		check->hash = 0;
+		for (uint32_t i = 0; i < voters->count; i++)
+			voters->voter[i].hash = 0;
+	} else if (is_digest && note->check == check->number) {
+		struct voter *voter = voters_find(voters, sender);
+
+		check->next_ns = now_ns + CHECK_PAUSE_NS;
+		if (voter != NULL) {
+			voter->hash = note->value;
+			voter->is_unconfirmed = note->kind == NOTE_COPY_DIGEST;
+		}
+		if (check->hash != 0)
+			check_judge(core);
+	}
+}
+
+uint64_t
+check_tick(const struct core *core, uint64_t now_ns)
+{
+	return core->settings.digests && core->check.next_ns > now_ns ? core->check.next_ns : NEVER;
+}
+
+uint8_t *
+check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
+{
+	struct check *check = &core->check;
+	struct wire_note note = { core->is_unconfirmed ? NOTE_COPY_DIGEST : NOTE_DIGEST,
+	    check->number, check->hash };
+
+	if (check->state != CHECK_MADE) {
+		if (!core->settings.digests || check->state != CHECK_NONE || now_ns < check->next_ns
+		    || core->status.state != REPLICA_READY)
+			return NULL;
+		note = (struct wire_note) { NOTE_CHECK, check->count + 1, 0 };
+	}
+	check->state = CHECK_NONE;
+	check->next_ns = now_ns + CHECK_PAUSE_NS;
+	head->type = WIRE_ACK;
+	return wire_put(at, &note, sizeof note);
+}

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * A replica with a directory syncs its state before it sends certain messages.  It stores
+ * bounds for its promises, so that most rounds and all beats need none.
+ */
+#include "lib/replica/core/parts.h"
+
+#define TERMS_AHEAD	1024
+
+struct stored {				/* followed by a preface and a HELLO */
+	uint64_t id, term_max, lease_ns, skipped;
+};
+
+static_assert(sizeof(struct stored) + sizeof(struct wire_preface) + sizeof(struct wire_hello)
+    + REPLICA_COUNT_MAX * (sizeof(uint64_t) + 2 * sizeof(struct wire_voter))
+    <= CORE_STATE_BYTES_MAX, "The state fits into its buffer.");
+static_assert(sizeof(struct wire_annex) + WIRE_RUNS * sizeof(struct wire_run)
+    + sizeof(uint64_t) <= CORE_STATE_BYTES_MAX, "So does its annex.");
+
+size_t
+core_state_write(const struct core *core, uint8_t *buffer)
+{
+	const struct stored stored = { core->settings.id, core->disk.term_max, core->disk.lease_ns,
+	    core->skipped };
+	uint8_t *at = preface_write(core, wire_put(buffer, &stored, sizeof stored));
+
+	return (size_t) (hello_write(core, at, NEVER) - buffer);
+}
+
+size_t
+core_annex_write(const struct core *core, uint8_t *buffer)
+{
+	const uint64_t seen_history = core->disk.seen_history;
+	uint8_t *at = annex_write(core, buffer, 0);
+
+	return (size_t) (wire_put(at, &seen_history, sizeof seen_history) - buffer);
+}
+
+bool
+core_state_read(struct core *core, struct reader state, struct reader annex)
+{
+	struct hello hello = { 0 };
+	struct stored stored;
+	uint64_t seen_history = 0;
+
+	if (!wire_get(&state, &stored, sizeof stored) || !preface_read(&hello, &state)
+	    || !annex_read(&hello, &annex)
+	    || !hello_read(&hello, state) || stored.term_max > INT64_MAX
+	    || stored.lease_ns > LEASE_MS_MAX * MS_NS || stored.skipped > core->log.base
+	    || (hello.says.origin != 0) != (core->restoring == RESTORE_DUE))
+		return false;
+	/* Version 0.4.0 may have written a wire_suspect there, which is longer. */
+	if (annex.left == sizeof seen_history)
+		(void) wire_get(&annex, &seen_history, sizeof seen_history);
+	core->disk.seen_history = (uint32_t) seen_history;
+	core->settings.id = stored.id;
+	core->promised = most(core->promised, stored.term_max);
+	core->disk.term_max = stored.term_max;
+	core->disk.lease_ns = core->disk.owed_ns = stored.lease_ns;
+	core->origin = hello.says.origin;
+	core->log_term = hello.says.log_term;
+	core->start = (replica_start_t) hello.preface.start;
+	core->witness |= hello_has(&hello, HELLO_WITNESS);
+	core->knows_stored |= hello_has(&hello, HELLO_KNOWS_STORED);
+	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
+	core->is_unconfirmed = hello_has(&hello, HELLO_UNCONFIRMED);
+	core->is_undecided = hello_has(&hello, HELLO_UNDECIDED);
+	core->lineage = hello.lineage;
+	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);
+	/* Only a failure tells for certain where the last program stood. */
+	core->doubt = (hello.annex.health & HEALTH_FAILED) != 0 ? hello.annex.doubt : core->log.end;
+	core->skipped = stored.skipped;
+	core->restored = core->log.base;
+	core->ready_index = NEVER;
+	memcpy(core->skips, hello.preface.skips, sizeof core->skips);
+	electorate_copy(&core->electorate, &hello.electorate);
+	core->is_durable = core->electorate.durable_from != 0 && !core->electorate.founding
+	    && core->electorate.set[OLD].count == 0;
+	return true;
+}
+
+void
+core_renew(struct core *core, uint64_t id)
+{
+	assert(core->member_count == 0);
+	core->settings.id = id;
+	core->disk.is_copy = core->origin != 0;
+	core->disk.hello_serial = ++core->disk.serial;
+}
+
+void
+core_reload(struct core *core, const struct core *loaded)
+{
+	assert(core->member_count == 0 && core->applying == 0);
+	fetch_free(core);
+	offer_forget(core);
+	requests_end(core, 0, true);
+	snapshot_drop(core, &core->restore);
+	snapshot_drop(core, &core->backup);
+	log_reset(&core->log, 0);
+	core->requests.spared = 0;
+	core->settings.id = loaded->settings.id;
+	core->settings.log_bytes_max = loaded->settings.log_bytes_max;
+	core->promised = most(core->promised, loaded->promised);
+	core->is_durable = loaded->is_durable;
+	core->ready_index = loaded->ready_index;
+	core->disk = loaded->disk;
+	memcpy(&core->origin, &loaded->origin,
+	    offsetof(struct core, round) - offsetof(struct core, origin));
+}
+
+void
+core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns)
+{
+	const uint64_t ack = durable_ack(core);
+
+	assert(core->disk.synced_serial <= serial && serial <= core->disk.serial);
+	core->disk.synced_serial = serial;
+	core->disk.synced_end = end;
+	node_history_follow(core);
+	if (core->stopped || durable_ack(core) == ack)
+		return;
+	core->view.ack_ns = least(core->view.ack_ns,
+	    ack <= core->view.awaited_end ? now_ns : now_ns + LATE_ACK_NS);
+	view_commit(core);
+}
+
+bool
+durable_has(const struct core *core, uint64_t serial)
+{
+	return !core->settings.durable || core->disk.synced_serial >= serial;
+}
+
+/* The log has only grown since the adoption, which `ack_serial` includes. */
+uint64_t
+durable_ack(const struct core *core)
+{
+	if (!core->view.synced || !durable_has(core, core->disk.ack_serial)
+	    || (core->unmarked && core->electorate.founding))
+		return 0;
+	assert(core->disk.synced_end <= core->log.end);
+	return 1 + (core->settings.durable ? core->disk.synced_end : core->log.end);
+}
+
+void
+durable_promise(struct core *core)
+{
+	if (core->promised <= core->disk.term_max)
+		return;
+	core->disk.term_max = core->promised + TERMS_AHEAD;
+	core->disk.hello_serial = ++core->disk.serial;
+}
+
+/* Called when the promises to leaders have changed. */
+void
+durable_lease(struct core *core, uint64_t now_ns)
+{
+	const struct lease *lease = &core->lease;
+	const uint64_t left_ns = most(most(lease->holder_ns, lease->others_ns),
+	    now_ns + lease->length_ns) - now_ns;
+
+	if (left_ns > core->disk.lease_ns)
+		core->disk.ack_serial = ++core->disk.serial;
+	else if (left_ns <= core->disk.lease_ns / 2)
+		core->disk.serial++;
+	else
+		return;
+	core->disk.lease_ns = left_ns;
+}

@@ -1,0 +1,476 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The status that the program sees, and its reasons.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "lib/replica/core/parts.h"
+#include "lib/replica/core/suspect.h"
+
+#define NODES_TEXT_BYTES	52
+#define NODE_TEXT_BYTES		(sizeof ", 4294967295 and more.")
+
+static const char why_ready[] = "The replica is ready.";
+static const char why_stalled[] = "The replica is ready, but commands wait for its program. A "
+    "callback may hang.";
+
+/* In the text, # stands for the number, and $ for the errno of that number. */
+struct why {
+	replica_state_t state;
+	const char *text;
+	uint64_t number;
+	bool alarms;			/* the log gets it */
+};
+
+struct missing {
+	uint32_t count;
+	uint64_t nodeid[REPLICA_COUNT_MAX];
+	bool has_other_directory;	/* than the replica that runs on its node */
+	bool on_disk;			/* one of them can return after its end */
+};
+
+static void
+missing_add(struct missing *missing, uint64_t nodeid)
+{
+	uint32_t i = 0;
+
+	while (i < missing->count && missing->nodeid[i] < nodeid)
+		i++;
+	if (missing->count == REPLICA_COUNT_MAX
+	    || (i < missing->count && missing->nodeid[i] == nodeid))
+		return;
+	memmove(missing->nodeid + i + 1, missing->nodeid + i,
+	    (missing->count++ - i) * sizeof nodeid);
+	missing->nodeid[i] = nodeid;
+}
+
+static bool
+node_has_answered(const struct round *round, uint64_t nodeid)
+{
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (round->hello[i]->nodeid == nodeid)
+			return true;
+	return false;
+}
+
+static bool
+node_is_listed(const struct core *core, uint64_t nodeid)
+{
+	for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
+		if (core->nodes[i] == nodeid)
+			return true;
+	return core->node_count == 0 || core->node_count > REPLICA_COUNT_MAX;
+}
+
+/* When a log is elected, a new replica on the node of a voter takes its place. */
+static void
+voters_miss(struct missing *missing, const struct core *core, const struct voters *voters,
+    bool elected)
+{
+	const struct round *round = &core->round;
+
+	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
+		if (round_hello(round, v->id) == NULL
+		    && !(elected && node_has_answered(round, v->nodeid))) {
+			missing_add(missing, v->nodeid & ~VOTER_MASKED);
+			missing->has_other_directory |= (v->traits & TRAIT_DISK) != 0
+			    && node_has_answered(round, v->nodeid);
+			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
+			    && !node_has_answered(round, v->nodeid)
+			    && node_is_listed(core, v->nodeid);
+		}
+}
+
+static void
+missing_print(char text[NODES_TEXT_BYTES], const char *title, const struct missing *missing)
+{
+	size_t len = (size_t) snprintf(text, NODES_TEXT_BYTES, " %s: node%s", title,
+	    missing->count > 1 ? "s" : "");
+	uint32_t i = 0;
+
+	for (; i < missing->count && len + NODE_TEXT_BYTES <= NODES_TEXT_BYTES; i++)
+		len += (size_t) snprintf(text + len, NODES_TEXT_BYTES - len, "%s %u",
+		    i > 0 ? "," : "", (unsigned int) missing->nodeid[i]);
+	(void) snprintf(text + len, NODES_TEXT_BYTES - len, "%s.",
+	    i < missing->count ? " and more" : "");
+	if (missing->count == 0)
+		text[0] = '\0';
+}
+
+/* Each new replica of a group on disk waits, but only wait_if_lost hints at a late volume. */
+static bool
+volumes_are_awaited(const struct core *core)
+{
+	const uint32_t new_count = core->settings.waits_if_lost ? 0
+	    : round_count(&core->round, HELLO_KNOWS_STORED);
+
+	return round_count(&core->round, HELLO_AWAITS) > new_count;
+}
+
+static const char *
+remedy_find(const struct core *core, const struct verdict *verdict, const struct missing *missing)
+{
+	if (verdict->source != NULL)
+		return missing->count > 0 || core->member_count < core->count
+		    ? " Start the other replicas, or bring their nodes back." : "";
+	if (verdict->lacks == LACKS_DIRECTORY)
+		return " Start the others, or use corosync-replicatool salvage or restore.";
+	if (verdict->lacks == LACKS_HISTORY)
+		return " Start the others, or use corosync-replicatool restore or restart.";
+	if (verdict->lacks == LACKS_STATE && round_count(&core->round, HELLO_KNOWS_STORED) > 0)
+		return " Start the old replicas. If they are gone, use corosync-replicatool "
+		    "restore, or restart --force to begin empty.";
+	if (verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_RECORD)
+		return " Use corosync-replicatool restore, or restart --force to begin empty.";
+	if (verdict->lacks != LACKS_VOTERS)
+		return "";
+	if (!core->whole)
+		return " Nodes are out of reach. Bring them back, or remove them from the cluster.";
+	if (round_count(&core->round, HELLO_DAMAGED) > 0)
+		return " A directory is damaged. If the others are lost, use "
+		    "corosync-replicatool restart.";
+	if (volumes_are_awaited(core))
+		return " Mount their volumes. If these are lost, use corosync-replicatool restart.";
+	if (missing->has_other_directory)
+		return " Start them with their last directories, or else use "
+		    "corosync-replicatool restart.";
+	return missing->on_disk ? " Start them. If their directories are lost, use "
+	    "corosync-replicatool restart."
+	    : " If they have ended, use corosync-replicatool restart.";
+}
+
+static void
+flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round *round,
+    uint64_t flag)
+{
+	struct missing flagged = { 0 };
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (hello_has(round->hello[i], flag))
+			missing_add(&flagged, round->hello[i]->nodeid);
+	missing_print(text, title, &flagged);
+}
+
+static void
+choice_explain(char text[REASON_BYTES], const struct round *round, const struct hello *best)
+{
+	const struct hello *rival = rival_find(round, best);
+	const unsigned int low = (unsigned int) least(best->nodeid, rival->nodeid);
+	const unsigned int high = (unsigned int) most(best->nodeid, rival->nodeid);
+	char nodes[NODES_TEXT_BYTES];
+
+	flagged_print(nodes, "Old directories", round, HELLO_OUTDATED);
+	if (nodes[0] != '\0')
+		(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories.%s Use "
+		    "the newer ones, or choose a history: corosync-replicatool restart NAME --node "
+		    "ID", low, high, nodes);
+	else
+		(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories, and no "
+		    "single majority decides. Start missing replicas, or choose one history: "
+		    "corosync-replicatool restart NAME --node ID", low, high);
+}
+
+static void
+outdated_explain(char text[REASON_BYTES], const struct round *round)
+{
+	char nodes[NODES_TEXT_BYTES];
+
+	flagged_print(nodes, "Old directories", round, HELLO_OUTDATED);
+	(void) snprintf(text, REASON_BYTES, "A restart or restore has replaced this state.%s Use "
+	    "the newer ones, or lose their commands with corosync-replicatool restart.", nodes);
+}
+
+static void
+copies_explain(char text[REASON_BYTES], const struct round *round)
+{
+	char nodes[NODES_TEXT_BYTES];
+
+	flagged_print(nodes, "These are copies", round, HELLO_COPY);
+	(void) snprintf(text, REASON_BYTES, "No majority: a copied directory, or one without "
+	    "replica.lock, has no vote.%s If all others have ended, use corosync-replicatool "
+	    "restart.", nodes);
+}
+
+static void
+absence_explain(char text[REASON_BYTES], const struct core *core, const struct verdict *verdict)
+{
+	static const char *const texts[] = {
+		[LACKS_ANSWERS] = "The replica waits for answers from a majority.",
+		[LACKS_VOTERS] = "No majority of the replicas that have the state is here.",
+		[LACKS_DIRECTORY] = "No replica here has a state, and a damaged directory has "
+		    "lost one.",
+		[LACKS_MAJORITY] = "The restart waits for a majority of the replicas.",
+		[LACKS_EACH_NODE] = "No replica here has a state. The first start waits for a "
+		    "replica on each node, unless the program states their count.",
+		[LACKS_REPLICAS] = "No replica here has a state. The first start waits for all "
+		    "replicas.",
+		[LACKS_MEMBER] = "A member of the group does not answer. It may have a state.",
+		[LACKS_NODES] = "No replica here has a state. The first start waits for all nodes "
+		    "of the cluster.",
+		[LACKS_STATE] = "An earlier state is LOST. The replicas wait for their "
+		    "directories.",
+		[LACKS_RECORD] = "A state may be lost: a daemon has recorded too many names. See "
+		    "corosync-replicatool forget.",
+		[LACKS_HISTORY] = "This node has had another history, so the state here may be "
+		    "outdated.",
+	};
+	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
+	struct missing missing = { 0 };
+	const bool lacks_replicas = verdict->lacks == LACKS_EACH_NODE
+	    || verdict->lacks == LACKS_REPLICAS;
+	char nodes[NODES_TEXT_BYTES];
+
+	for (int set = NEW; set <= OLD && best != NULL; set++)
+		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != NULL);
+	if (verdict->lacks != LACKS_VOTERS && core->count >= core->node_count)
+		for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
+			if (!node_has_answered(&core->round, core->nodes[i]))
+				missing_add(&missing, core->nodes[i]);
+	missing_print(nodes, "Missing", &missing);
+	if (lacks_replicas && volumes_are_awaited(core))
+		(void) snprintf(text, REASON_BYTES, "No replica here has the earlier state.%s "
+		    "Start the others, and check that the volumes are mounted.", nodes);
+	else
+		(void) snprintf(text, REASON_BYTES, "%s%s%s", texts[verdict->lacks], nodes,
+		    remedy_find(core, verdict, &missing));
+}
+
+/* Prepares the reason for a wait after this round. */
+void
+status_explain(struct core *core, const struct verdict *verdict)
+{
+	const bool lacks_voters = verdict->lacks == LACKS_VOTERS;
+	const bool is_outdated = lacks_voters && round_count(&core->round, HELLO_OUTDATED) > 0;
+	char text[REASON_BYTES];
+
+	core->awaits_choice = verdict->lacks == LACKS_CHOICE;
+	core->awaits_lost = verdict->lacks == LACKS_STATE || (verdict->lacks == LACKS_DIRECTORY
+	    && core->round.hello_count >= round_size(&core->round));
+	core->wait_alarms = core->awaits_choice || core->awaits_lost || is_outdated
+	    || verdict->lacks == LACKS_RECORD || verdict->lacks == LACKS_HISTORY;
+	if (core->awaits_choice)
+		choice_explain(text, &core->round, verdict->best);
+	else if (is_outdated)
+		outdated_explain(text, &core->round);
+	else if (lacks_voters && round_count(&core->round, HELLO_COPY) > 0)
+		copies_explain(text, &core->round);
+	else
+		absence_explain(text, core, verdict);
+	if (core->why == core->why_waiting && strcmp(text, core->why_waiting) != 0)
+		core->why = NULL;
+	memcpy(core->why_waiting, text, strlen(text) + 1);
+}
+
+static struct why
+ready_explain(const struct core *core)
+{
+	struct why why = { REPLICA_READY, why_ready, (uint64_t) core->disk.compaction_error, true };
+
+	if (core->lease.stalled)
+		why.text = why_stalled;
+	else if (core->check.disputed)
+		why.text = "The replica is ready, but the digests differ, and none has a majority. "
+		    "Copies do not count. Stop the clients, back up a correct replica with --node, "
+		    "and restore that.";
+	else if (core->disk.compaction_error != 0)
+		why.text = "The replica is ready, but its directory cannot be compacted: $. It "
+		    "goes on until the disk is full.";
+	else if (core->offer.has_failed)
+		why.text = "The replica is ready, but the callback snapshot has failed. Backups, "
+		    "new replicas and the compaction of a directory need it.";
+	else if (core->disk.rotten)
+		why.text = "The replica is ready, but its directory is damaged. Keep it running "
+		    "until that is written anew.";
+	else if (core->backlog.behind.lasts)
+		why.text = "The replica is ready, but its program lags behind a majority. Its "
+		    "reads are late, and it leaves the lead to others.";
+	else if (core->backlog.holds_back)
+		why.text = "The replica is ready, but overloaded. Its commands wait unsent until a "
+		    "majority has applied the earlier ones.";
+	else if (core->backlog.lag.lasts)
+		why.text = "The replica is ready, but its program lags behind the committed "
+		    "commands.";
+	else if (core->restart_ignored)
+		why.text = "The replica is ready. Its restart had no effect: it has taken the "
+		    "state of the others. Use corosync-replicatool restore to replace that.";
+	else if (core->disk.damaged)
+		why.text = "The replica is ready. Its directory was damaged, and is filled again.";
+	why.alarms = why.text != why_ready && why.text != why_stalled;
+	return why;
+}
+
+static struct why
+failure_explain(const struct core *core)
+{
+	return (struct why) { REPLICA_STOPPED, core->failed > core->doubt
+	    ? "The callback apply has failed. The command has the position #. Use "
+	    "corosync-replicatool failed to see it, and skip to go on."
+	    : "The callback apply has failed. The command has the position #. Another program may "
+	    "have applied it, so deploy one that knows it. Use corosync-replicatool failed to see "
+	    "it.", core->failed, true };
+}
+
+static struct why
+fetch_explain(const struct core *core)
+{
+	const struct voter *stuck = health_find(core, HEALTH_PROGRAM_HANGS);
+	struct why why = { REPLICA_CATCHING_UP, "The replica gets the state from another one.",
+	    core->fetch.refuser_nodeid, false };
+	const bool fetches = core->view.active && !core->view.synced;
+	/* A snapshot from a directory has no serial. */
+	const bool loads = core->restoring >= RESTORE_DUE && core->restore.serial == 0;
+
+	if (!fetches && loads) {
+		why.text = "The replica restores the snapshot of its directory.";
+	} else if (!fetches && core->restoring == RESTORE_NONE && core->applied < core->commit) {
+		why.text = "The replica replays the commands of its log.";
+	} else if (core->fetch.refuser_nodeid != 0) {
+		why.text = "The snapshot of the replica on node # has failed. This one asks again.";
+	} else if (core->fetch.donor_failed) {
+		why.text = "The replicas that have the state stand at a failed command. Use "
+		    "corosync-replicatool failed to see it, and skip to go on.";
+	} else if (stuck != NULL && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
+		why.text = "The replica waits for the state. The callback snapshot hangs on node "
+		    "#, and the last working replica is not asked for one.";
+		why.number = stuck->nodeid;
+	}
+	return why;
+}
+
+/* What keeps the replica from serving, whatever the majority says.  Otherwise the text is NULL. */
+static struct why
+obstacle_find(const struct core *core, uint64_t now_ns)
+{
+	const struct view *view = &core->view;
+	const struct voter *blocker = health_blocker(core, now_ns);
+	struct why why = { REPLICA_WAITING, NULL, 0, true };
+
+	if ((core->health.hangs & HEALTH_DISK_HANGS) != 0) {
+		why.text = "The disk of this replica hangs. Its directory is synced up to position "
+		    "#.";
+		why.number = core->disk.synced_end;
+	} else if (core->disk.replaced && core->offer.has_failed) {
+		why.text = "The callback snapshot has failed. The directory needs one after a skip "
+		    "or a restore, and takes no commands until then.";
+	} else if (view->votes && suspect_waits(core)) {
+		why.text = "The skip of position # waits until a majority has recorded it, and all "
+		    "replicas are upgraded. To apply the command, remove " SUSPECT_SKIP_FILE
+		    " and start again.";
+		why.number = core->recorded.position;
+	} else if (core->restoring != RESTORE_NONE || (view->active && !view->votes)) {
+		why = fetch_explain(core);
+	} else if ((core->health.hangs & HEALTH_PROGRAM_HANGS) != 0) {
+		why.text = core->offer.in_callback ? "The callback snapshot of this replica hangs."
+		    : "The program of this replica hangs in a callback, or does not dispatch.";
+	} else if (view->active && core->applied < least(core->ready_index, core->commit)) {
+		why = fetch_explain(core);
+	} else if (blocker != NULL) {
+		why.text = (blocker->health & HEALTH_DISK_HANGS) != 0
+		    ? "No majority can sync commands, because the disk on node # hangs."
+		    : "No majority can sync commands, because node # gets no snapshot for its "
+		    "disk.";
+		why.number = blocker->nodeid;
+	} else if (view->active && view->electorate.founding) {
+		why.text = "The start waits until all replicas have the state.";
+		why.alarms = false;
+	}
+	return why;
+}
+
+static struct why
+state_find(struct core *core, uint64_t now_ns)
+{
+	const uint64_t heard_ns = core->view.synced
+	    ? electorate_reached(&core->view.electorate, SEEN_TIME) : 0;
+	const struct why obstacle = obstacle_find(core, now_ns);
+
+	if (core->failed != 0)
+		return failure_explain(core);
+	if (core->member_count == 0)
+		return (struct why) { REPLICA_CONNECTING, core->why_absent, 0, false };
+	if (close_is_leaving(core))
+		return (struct why) { REPLICA_WAITING, "The replica closes.", 0, false };
+	if (obstacle.text != NULL) {
+		core->ready_ns = 0;
+		return obstacle;
+	}
+	if (heard_ns != 0)
+		core->ready_ns = heard_ns + core->lease.length_ns;
+	if (now_ns < core->ready_ns)
+		return ready_explain(core);
+	return (struct why) { REPLICA_WAITING, core->why_waiting, 0, core->wait_alarms };
+}
+
+bool
+status_warns(const struct core *core)
+{
+	return core->status.state == REPLICA_READY && core->why != why_ready;
+}
+
+static void
+reason_print(struct core *core, const struct why *why)
+{
+	char *reason = core->status.reason;
+	const int len = (int) strcspn(why->text, "#$");
+	const char *rest = why->text + len;
+
+	if (*rest == '#')
+		(void) snprintf(reason, REASON_BYTES, "%.*s%" PRIu64 "%s", len, why->text,
+		    why->number, rest + 1);
+	else if (*rest == '$')
+		(void) snprintf(reason, REASON_BYTES, "%.*s%s%s", len, why->text,
+		    strerror((int) why->number), rest + 1);
+	else if (why->text == why_ready && core->status.leader_nodeid != 0)
+		(void) snprintf(reason, REASON_BYTES, "%s Node %u leads.", why_ready,
+		    core->status.leader_nodeid);
+	else
+		(void) snprintf(reason, REASON_BYTES, "%s", why->text);
+}
+
+uint64_t
+status_tick(struct core *core, uint64_t now_ns)
+{
+	struct replica_status *status = &core->status;
+	const struct lease *lease = &core->lease;
+	const struct voters *voters = &core->electorate.set[NEW];
+	const struct why why = state_find(core, now_ns);
+	const replica_state_t state = why.state;
+	const bool is_new = why.text != core->why || why.number != core->why_number;
+	const bool leads = lease->until_ns > now_ns;
+	const bool follows = lease->holder != core->settings.id && state == REPLICA_READY;
+	const uint32_t leader_nodeid = leads ? status->nodeid : follows ? lease->leader_nodeid : 0;
+	const uint32_t count = core->origin != 0 ? (uint32_t) most(voters->size, voters->count)
+	    : core->count;
+	const bool changed = is_new || status->term != lease->term
+	    || status->leader_nodeid != leader_nodeid || (status->leader_until_ns != 0) != leads
+	    || status->failed != core->failed || (status->durable != 0) != core->is_durable
+	    || status->lowest_version != core->lowest_version || status->count != count;
+
+	if (status->failed != core->failed)
+		status->cause = core->failed != 0 ? REPLICA_CAUSE_COMMAND : REPLICA_CAUSE_NONE;
+	status->state = state;
+	status->term = lease->term;
+	status->leader_nodeid = leader_nodeid;
+	status->leader_until_ns = leads ? lease->until_ns : 0;
+	status->applied = core->applied;
+	status->present = core->member_count;
+	status->count = count;
+	status->origin = core->origin;
+	status->start = core->origin != 0 ? core->start : REPLICA_START_NONE;
+	status->durable = core->is_durable;
+	status->durable_from = core->is_durable ? core->electorate.durable_from - 1 : 0;
+	status->failed = core->failed;
+	status->lowest_version = core->lowest_version;
+	if (changed) {
+		core->status_changed = true;
+		core->why = why.text;
+		core->why_number = why.number;
+		reason_print(core, &why);
+	}
+	if (is_new && why.alarms)
+		core_note(core, "%s", status->reason);
+	return least(leads ? lease->until_ns : NEVER,
+	    state == REPLICA_READY ? core->ready_ns : NEVER);
+}

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Reads the journal of a store into a new core.
+ */
+#include <errno.h>
+
+#include "lib/replica/disk/store.h"
+#include "lib/replica/disk/suspect_files.h"
+
+#define COMPACT_BYTES	(8u << 20)
+#define PIECE_BYTES	(1u << 20)
+
+struct loading {
+	struct store_batch last;	/* kind 0: no batch has come */
+	uint8_t state[CORE_STATE_BYTES_MAX], annex[CORE_STATE_BYTES_MAX];
+	size_t state_len, annex_len;
+	bool is_cut;			/* the journal is damaged behind the last record */
+	bool takes_part;		/* of such a journal */
+};
+
+static int
+piece_load(struct store *store, struct core *core, struct reader body)
+{
+	struct snapshot *snapshot = &core->restore;
+	struct store_piece head;
+	size_t len;
+
+	if (!wire_get(&body, &head, sizeof head) || head.kind != STORE_PIECE
+	    || head.total > store->journal.size || head.index > INT64_MAX / 2)
+		return -EBADMSG;
+	if (snapshot->data == NULL) {
+		*snapshot = (struct snapshot) { .index = head.index, .total = head.total };
+		if (head.total < SIZE_MAX / 2)
+			snapshot->data = core->settings.snapshot_alloc((size_t) head.total);
+		if (snapshot->data == NULL)
+			return -ENOMEM;
+		log_reset(&core->log, head.index);
+	}
+	len = (size_t) least(body.left, snapshot->total - snapshot->filled);
+	memcpy(snapshot->data + snapshot->filled, body.at, len);
+	snapshot->filled += len;
+	store->base_bytes = store->journal.end;
+	return 0;
+}
+
+/* Older replicas write none. */
+static void
+annex_load(struct loading *loading, struct reader body)
+{
+	struct wire_entry entry = { 0 };
+
+	while (wire_entry_get(&body, &entry) != NULL)
+		continue;
+	loading->annex_len = entry.len == STORE_ANNEX_LEN && body.left <= sizeof loading->annex
+	    ? body.left : 0;
+	memcpy(loading->annex, body.at, loading->annex_len);
+}
+
+static int
+batch_load(struct loading *loading, struct core *core, struct reader body)
+{
+	struct store_batch *head = &loading->last;
+
+	if (!wire_get(&body, head, sizeof *head) || head->kind != STORE_BATCH
+	    || head->index < core->log.base || head->index > core->log.end
+	    || head->state_bytes > least(body.left, sizeof loading->state))
+		return -EBADMSG;
+	if (head->state_bytes > 0) {
+		loading->state_len = (size_t) head->state_bytes;
+		memcpy(loading->state, body.at, loading->state_len);
+		body.at += loading->state_len;
+		body.left -= loading->state_len;
+		annex_load(loading, body);
+	}
+	log_truncate(&core->log, head->index);
+	if (!log_read(&core->log, body))
+		return -ENOMEM;
+	return head->commit >= core->log.base && head->commit <= core->log.end ? 0 : -EBADMSG;
+}
+
+static int
+records_load(struct store *store, struct loading *loading, struct core *core)
+{
+	struct buffer record = { 0 };
+	int result = 0, found = 0;
+
+	while (result == 0 && (found = journal_next(&store->journal, &record)) > 0) {
+		const struct reader body = { record.data, record.len };
+
+		result = loading->last.kind == 0 && record.data[0] == STORE_PIECE
+		    ? piece_load(store, core, body) : batch_load(loading, core, body);
+	}
+	buffer_free(&record);
+	loading->is_cut = result == 0 && found == -EBADMSG;
+	return result != 0 || loading->is_cut ? result : found;
+}
+
+/* Loads the records of an open journal up to the first bad one. */
+static int
+core_load(struct store *store, struct loading *loading, struct core *core)
+{
+	const int error = records_load(store, loading, core);
+	const bool has_snapshot = core->restore.data != NULL;
+
+	core->restoring = has_snapshot ? RESTORE_DUE : RESTORE_NONE;
+	if (error != 0 || (loading->last.kind == 0 && !has_snapshot))
+		return error;
+	core->commit = store->commit = loading->last.commit;
+	core->applied = core->log.base;
+	core->disk.taken = core->disk.synced_end = core->log.end;
+	if ((has_snapshot ? core->restore.filled != core->restore.total : core->log.end != 0)
+	    || (loading->is_cut && !loading->takes_part)
+	    || !core_state_read(core, (struct reader) { loading->state, loading->state_len },
+	    (struct reader) { loading->annex, loading->annex_len }))
+		return -EBADMSG;
+	store->has_snapshot = has_snapshot;
+	store->snapshot_index = core->log.base;
+	store->end = core->log.end;
+	store->nodeid = loading->last.nodeid;
+	return 0;
+}
+
+/* A copy may be older than its original, and so may have forgotten promises. */
+static int
+store_load(struct store *store, struct core *core)
+{
+	const uint64_t new_id = core->settings.id;
+	struct loading loading = { 0 };
+	int error = journal_open(&store->journal, store->name);
+
+	if (error != 0 || (error = core_load(store, &loading, core)) != 0 || loading.is_cut)
+		return error != 0 ? error : -EBADMSG;
+	if (least(loading.last.birth, store->birth) != 0 && loading.last.birth != store->birth)
+		core_renew(core, new_id);
+	suspects_load(store->journal.files, core);
+	core->disk.rotten = store->journal.mended > 0 && store->has_snapshot;
+	/* The log has grown for as long as no compaction has worked. */
+	core->settings.log_bytes_max += (size_t) least(core->log.bytes,
+	    SIZE_MAX - core->settings.log_bytes_max);
+	return 0;
+}
+
+int
+store_salvage(struct store *store, const struct files *files, const char *file, char *name,
+    struct core *core, bool *ret_damaged)
+{
+	struct loading loading = { .takes_part = true };
+	bool has_marks = false;
+	int error;
+
+	*store = (struct store) { .journal = { .files = files, .file = file } };
+	if ((error = files->size(files->context, file, &store->journal.size)) == 0
+	    && (error = journal_rewind(&store->journal, name)) == 0) {
+		has_marks = store->journal.synced != 0;
+		error = core_load(store, &loading, core);
+	}
+	*ret_damaged = error == -EBADMSG || loading.is_cut || !has_marks;
+	return error;
+}
+
+static int
+damage_set_aside(struct store *store, struct core *core)
+{
+	const struct files *files = store->journal.files;
+
+	snapshot_drop(core, &core->restore);
+	log_reset(&core->log, 0);
+	core->restoring = RESTORE_NONE;
+	core->commit = core->applied = core->disk.taken = core->disk.synced_end = 0;
+	store->commit = store->base_bytes = 0;
+	core_note(core, "The directory is damaged. Its file is kept as " STORE_DAMAGED_FILE
+	    ", which corosync-replicatool inspect and salvage can read.");
+	return files->rename(files->context, STORE_FILE, STORE_DAMAGED_FILE);
+}
+
+static int
+journal_begin(struct store *store, uint64_t salt)
+{
+	const int error = journal_create(&store->next.journal, store->name, salt);
+
+	store->journal = store->next.journal;
+	return error != 0 ? error : journal_publish(&store->journal, STORE_FILE);
+}
+
+bool
+store_open(struct store *store, const struct files *files, const char *name, uint64_t birth,
+    struct core *core)
+{
+	uint64_t size;
+	int error;
+
+	*store = (struct store) { .name = name, .birth = birth, .compact_bytes = COMPACT_BYTES,
+	    .piece_bytes = PIECE_BYTES, .serial = NEVER, .seal_ns = NEVER, .compact_index = NEVER,
+	    .journal = { .files = files, .file = STORE_FILE },
+	    .next.journal = { .files = files, .file = STORE_NEXT_FILE } };
+	error = store_load(store, core);
+	if (error == 0)
+		(void) files->remove(files->context, STORE_NEXT_FILE);
+	if (error == -ENOENT || (error == -EBADMSG && (error = damage_set_aside(store, core)) == 0))
+		error = journal_begin(store, core->settings.id);
+	store->used = files->size(files->context, STORE_USED_FILE, &size) == 0;
+	core->disk.damaged = store->used && !store->has_snapshot;
+	core->disk.is_stand_in = !store->used;
+	store->error = error;
+	return error == 0;
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The daemon's record that a replica has had a state on its node, and of which history.
+ * mark_open() and mark_write() wait for the daemon, so call them without the replica's lock.
+ */
+#ifndef REPLICA_MARK_H
+#define REPLICA_MARK_H
+#include <corosync/cmap.h>
+#include "lib/replica/core/core.h"
+
+#define MARK_LOOK_NS	(2 * MS_NS)
+
+struct node_mark {
+	cmap_handle_t cmap;
+	char key[CMAP_KEYNAME_MAXLEN + 1];
+	int begun;			/* its value at the start; -1: it is unknown */
+	bool overflows, has_history;	/* older daemons report neither */
+	uint32_t history;		/* the last one that was read or set */
+	uint64_t limit_ns;		/* the end of the wait for the disk; 0: none yet */
+};
+
+void mark_open(struct node_mark *mark, cmap_handle_t cmap, const char *name);
+/* Tells the protocol what mark_open() has found. */
+void mark_report(const struct node_mark *mark, struct core *core, uint64_t new_id);
+bool mark_is_due(const struct core *core);
+/* False: the daemon still writes the mark. */
+bool mark_write(struct node_mark *mark, uint32_t history);
+#endif
