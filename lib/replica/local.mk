@@ -17,7 +17,9 @@ libreplicaparts_la_SOURCES = lib/replica/core/answers.c lib/replica/core/backlog
 	lib/replica/disk/store.c lib/replica/disk/store.h lib/replica/disk/suspect_files.c \
 	lib/replica/disk/suspect_files.h lib/replica/disk/upkeep.c
 lib_LTLIBRARIES += libcorosync_replica.la
-libcorosync_replica_la_SOURCES = lib/replica/driver/callbacks.c \
+libcorosync_replica_la_SOURCES = lib/replica/driver/bindings.c \
+	lib/replica/driver/bindings.h \
+	lib/replica/driver/callbacks.c \
 	lib/replica/driver/connection.c lib/replica/driver/crash.c lib/replica/driver/disk.c \
 	lib/replica/driver/mark.c lib/replica/driver/mark.h lib/replica/driver/nodes.c \
 	lib/replica/driver/notes.c lib/replica/driver/older.c lib/replica/driver/operator.c \

@@ -404,6 +404,7 @@ struct core {
 	const char *why, *why_absent;
 	uint64_t why_number;
 	char why_waiting[REASON_BYTES];
+	char why_warned[REASON_BYTES];	/* see core_warn() */
 	bool awaits_choice, awaits_lost;	/* two of the reasons for a wait */
 	bool wait_alarms;		/* the log gets the reason */
 	struct replica_status status;
@@ -485,6 +486,8 @@ void core_stop(struct core *core, const char *format, ...) __attribute__((format
 /* Like core_stop(), but jobs go on, so that core_snapshot_lend() gives what is committed. */
 void core_hold(struct core *core, replica_cause_t cause, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* While the replica is READY, its reason is this text, until an empty one replaces it. */
+void core_warn(struct core *core, const char *text);
 void core_note(const struct core *core, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

@@ -263,12 +263,22 @@ status_explain(struct core *core, const struct verdict *verdict)
 	memcpy(core->why_waiting, text, strlen(text) + 1);
 }
 
+void
+core_warn(struct core *core, const char *text)
+{
+	if (core->why == core->why_warned && strcmp(text, core->why_warned) != 0)
+		core->why = NULL;
+	(void) snprintf(core->why_warned, REASON_BYTES, "%s", text);
+}
+
 static struct why
 ready_explain(const struct core *core)
 {
 	struct why why = { REPLICA_READY, why_ready, (uint64_t) core->disk.compaction_error, true };
 
-	if (core->lease.stalled)
+	if (core->why_warned[0] != '\0')
+		why.text = core->why_warned;
+	else if (core->lease.stalled)
 		why.text = why_stalled;
 	else if (core->check.disputed)
 		why.text = "The replica is ready, but the digests differ, and none has a majority. "
@@ -413,7 +423,8 @@ static void
 reason_print(struct core *core, const struct why *why)
 {
 	char *reason = core->status.reason;
-	const int len = (int) strcspn(why->text, "#$");
+	const char *placeholders = why->text == core->why_warned ? "" : "#$";
+	const int len = (int) strcspn(why->text, placeholders);
 	const char *rest = why->text + len;
 
 	if (*rest == '#')

@@ -97,9 +97,7 @@ shell_handle_put(const struct replica *replica)
 	client_handle_put(&handles, replica->handle);
 }
 
-/* Get the replica with its lock.  NULL: the handle is not valid, or a signal handler has
- * interrupted the library. */
-static struct replica *
+struct replica *
 replica_enter(replica_handle_t handle)
 {
 	void *object;
@@ -110,7 +108,7 @@ replica_enter(replica_handle_t handle)
 	return object;
 }
 
-static cs_error_t
+cs_error_t
 replica_leave(replica_handle_t handle, struct replica *replica, cs_error_t error)
 {
 	shell_unlock(replica);

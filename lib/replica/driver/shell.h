@@ -103,7 +103,7 @@ struct replica {
 	struct batch batch;		/* `in_jobs` lasts until it has ended */
 	struct making making;
 	int crash_fd;			/* the directory, which may outlast its thread; -1: none */
-	uint64_t crash_position, skip_position;	/* of the files of suspect.h; 0: none */
+	uint64_t crash_position, skip_position;	/* of the files of suspect_files.h; 0: none */
 	struct unfinished unfinished;
 	struct notes notes;
 
@@ -121,6 +121,10 @@ uint64_t shell_now_ns(struct replica *replica);	/* with the lock */
 struct replica *shell_of(const struct core *core);
 void shell_put(struct replica *replica);
 void shell_handle_put(const struct replica *replica);
+/* Get the replica with its lock.  NULL: the handle is not valid, or a signal handler has
+ * interrupted the library. */
+struct replica *replica_enter(replica_handle_t handle);
+cs_error_t replica_leave(replica_handle_t handle, struct replica *replica, cs_error_t error);
 
 /* reentry.c: threads of the program use these, so that signal handlers know where they are. */
 void shell_enter(void);
