@@ -37,6 +37,28 @@ for i in cfg cmap confdb cpg quorum sam votequorum; do
 	check "the file of lib$i for pkg-config is missing or wrong" \
 	    grep -q -e "-l$i$" "$work/a$libdir/pkgconfig/lib$i.pc"
 done
+# Each library returns a cs_error_t, so its flags must also find cs_strerror().
+cat > "$work/error.c" << 'END'
+#include <corosync/corotypes.h>
+int main(void) { return cs_strerror(CS_OK) == 0; }
+END
+links_with()		# FILE.pc
+{
+	flags=$(PKG_CONFIG_PATH=${1%/*} PKG_CONFIG_SYSROOT_DIR=$work/a \
+	    ${PKG_CONFIG:-pkg-config} --cflags --libs "$(basename "$1" .pc)") || return
+	# shellcheck disable=SC2086
+	$compiler -o "$work/error" "$work/error.c" $flags -Wl,-rpath-link,"$work/a$libdir"
+}
+compiler=$(make -s -f Makefile -f - print << 'END'
+print:
+	@echo "$(CC) $(CFLAGS) $(LDFLAGS)"
+END
+)
+if case_needs "${PKG_CONFIG:-pkg-config}" "programs link with the flags of pkg-config"; then
+	for i in "$work/a$libdir"/pkgconfig/lib*.pc; do
+		check "cs_strerror() does not link with ${i##*/}" links_with "$i"
+	done
+fi
 check "the tools are missing" test -x "$work/a$sbindir/corosync-cfgtool"
 for i in blackbox fplay setup; do
 	check "users do not find corosync-$i" test -x "$work/a$bindir/corosync-$i"
