@@ -3,9 +3,11 @@
  *
  * libconfdb: objects, and iterations over what is in one.
  */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "lib/confdb/confdb_private.h"
 
 #define SAME_NAME_MAX	65536u
@@ -120,6 +122,30 @@ confdb_walk_next(struct confdb *confdb, struct confdb_walk *walk)
 	return confdb_error(error);
 }
 
+/* The keys of all objects with one name are adjacent: they begin with `stem`, which is the parent's
+ * prefix and the name, and continue with a dot or with the slash of a number. */
+static cs_error_t
+walk_next_named(struct confdb *confdb, struct confdb_walk *walk, const char *name)
+{
+	char stem[sizeof walk->cursor.key];
+	const int len = snprintf(stem, sizeof stem, "%s%s", walk->cursor.prefix, name);
+	cs_error_t error;
+
+	if ((size_t) len >= sizeof stem)
+		return CS_ERR_ACCESS;
+	if (strcmp(walk->cursor.key, stem) < 0) {
+		memcpy(walk->cursor.key, stem, (size_t) len + 1);
+		walk->passed[0] = '\0';
+		cmap_cursor_forget(&walk->cursor);
+	}
+	error = confdb_walk_next(confdb, walk);
+	if (error != CS_OK)
+		return error;
+	if (!text_starts(walk->cursor.key, stem))
+		return CS_ERR_ACCESS;
+	return walk->cursor.key[len] <= '/' ? CS_OK : CS_ERR_ACCESS;
+}
+
 /* Returns the next object.  If `name` is not NULL, the object must have that name. */
 static cs_error_t
 object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind kind,
@@ -140,7 +166,8 @@ object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 	if (error == CS_OK && name != NULL)
 		error = name_check(walk->cursor.prefix, name);
 	while (error == CS_OK) {
-		error = confdb_walk_next(confdb, walk);
+		error = name != NULL ? walk_next_named(confdb, walk, name) :
+		    confdb_walk_next(confdb, walk);
 		if (error != CS_OK
 		    || !confdb_child(walk->cursor.prefix, walk->cursor.key, ret_object))
 			continue;
