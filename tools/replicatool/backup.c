@@ -38,10 +38,16 @@ piece_ask(struct pace *pace, const struct member *member, struct operator_head *
 	return error;
 }
 
+static bool
+is_stream(const char *path)
+{
+	return strcmp(path, "-") == 0;
+}
+
 static const uint8_t *
 file_map(const char *path, size_t *ret_len)
 {
-	const int fd = open(path, O_RDONLY | O_NONBLOCK);
+	const int fd = is_stream(path) ? stream_input_read() : open(path, O_RDONLY | O_NONBLOCK);
 	struct stat status;
 	const uint8_t *file;
 
@@ -205,23 +211,56 @@ backup_warn(const struct group *group, const struct backup *backup)
 		    stderr);
 }
 
+/* Fills in what is known before the snapshot, and returns the replica to ask first. */
+static const struct member *
+backup_prepare(struct group *group, struct backup *ret_backup)
+{
+	const struct member *donor = group_require(group);
+
+	refusal_obey(backup_refusal(group, donor, options.nodeid != 0, options.force));
+	*ret_backup = (struct backup) { .words = { .format = BACKUP_FORMAT,
+	    .origin = donor->says[REPORT_ORIGIN], .version = donor->says[REPORT_LOWEST_VERSION],
+	    .position = backup_position(group, donor) } };
+	memcpy(ret_backup->name, group->name, strlen(group->name));
+	return donor;
+}
+
+static const struct member *
+file_save(struct group *group, struct backup *backup, const char *path)
+{
+	const struct member *donor = backup_prepare(group, backup);
+
+	old_file_protect(path, backup);
+	output_begin(path, 0600);
+	donor = donors_try(group, donor, backup, path);
+	output_end();
+	return donor;
+}
+
+static const struct member *
+stream_save(struct group *group, struct backup *backup)
+{
+	const struct member *donor;
+
+	stream_output_begin();
+	donor = donors_try(group, backup_prepare(group, backup), backup, STREAM_SPOOL);
+	/* Other tools would wait for this one while a slow reader blocks it. */
+	channel_close();
+	stream_output_end();
+	return donor;
+}
+
 void
 backup_run(struct group *group, const char *path)
 {
-	const struct member *donor = group_require(group);
-	struct backup backup = { .words = { .format = BACKUP_FORMAT,
-	    .origin = donor->says[REPORT_ORIGIN], .version = donor->says[REPORT_LOWEST_VERSION] } };
+	struct backup backup;
+	const struct member *donor = is_stream(path) ? stream_save(group, &backup)
+	    : file_save(group, &backup, path);
 
-	refusal_obey(backup_refusal(group, donor, options.nodeid != 0, options.force));
-	memcpy(backup.name, group->name, strlen(group->name));
-	backup.words.position = backup_position(group, donor);
-	old_file_protect(path, &backup);
-	output_begin(path, 0600);
-	donor = donors_try(group, donor, &backup, path);
-	output_end();
 	backup_warn(group, &backup);
-	printf("Saved the state of node %" PRIu32 " at position %" PRIu64 ", with %" PRIu64
-	    " bytes.\n", donor->nodeid, backup.words.position, backup.words.bytes);
+	fprintf(is_stream(path) ? stderr : stdout, "Saved the state of node %" PRIu32
+	    " at position %" PRIu64 ", with %" PRIu64 " bytes.\n", donor->nodeid,
+	    backup.words.position, backup.words.bytes);
 }
 
 static bool
@@ -236,7 +275,6 @@ static const char *
 last_copy_save(struct group *group, const struct member *taker)
 {
 	static char path[PATH_MAX];
-	const char *directory = getenv("TMPDIR");
 	int fd;
 
 	if (taker->says[REPORT_ON_DISK] || taker->says[REPORT_LOGGED] == 0)
@@ -244,8 +282,7 @@ last_copy_save(struct group *group, const struct member *taker)
 	MEMBERS_FOREACH(member, group)
 		if (member->id != taker->id && member_is_ready(member))
 			return NULL;
-	(void) snprintf(path, sizeof path, "%s/replica-state.XXXXXX",
-	    directory != NULL && directory[0] != '\0' ? directory : "/var/tmp");
+	(void) snprintf(path, sizeof path, "%s/replica-state.XXXXXX", temporary_directory());
 	if ((fd = mkstemp(path)) < 0 || close(fd) != 0)
 		fail("Cannot save the present state as %s: %s. Set TMPDIR to another directory.",
 		    path, strerror(errno));
@@ -272,7 +309,7 @@ restore_run(struct group *group, const char *path)
 	cs_error_t error;
 
 	if (fault != NULL)
-		fail("%s %s.", path, fault);
+		fail("%s %s.", is_stream(path) ? "Standard input" : path, fault);
 	/* The others keep their state until this program has read the backup. */
 	taker = *group_oldest(group, group_require(group));
 	right_require(group);

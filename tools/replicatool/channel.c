@@ -181,6 +181,13 @@ channel_open(struct group *group)
 	return error;
 }
 
+void
+channel_close(void)
+{
+	(void) cpg_finalize(channel.cpg);
+	channel.cpg = 0;
+}
+
 cs_error_t
 channel_ask(const struct member *member, struct operator_head *head, struct iovec *data)
 {

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 sbin_PROGRAMS += corosync-replicatool
 corosync_replicatool_SOURCES = tools/replicatool/backup.c tools/replicatool/backup_format.c \
+	tools/replicatool/backup_stream.c \
 	tools/replicatool/channel.c tools/replicatool/group.c tools/replicatool/orders.c \
 	tools/replicatool/output.c tools/replicatool/replicatool.c tools/replicatool/replicatool.h \
 	tools/replicatool/offline.c tools/replicatool/refusals.c \

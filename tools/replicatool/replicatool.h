@@ -62,6 +62,7 @@ struct group *channel_groups(size_t *ret_count);
 /* Asks the replicas of `group->name` for their status.  The next two calls are about this group. */
 cs_error_t channel_survey(struct group *group);
 void channel_pause(void);
+void channel_close(void);
 /* Replaces `head` and `data` by those of the answer, whose data is valid until the next call.
  * CS_ERR_INTERRUPT: the replica has left during a restore. */
 cs_error_t channel_ask(const struct member *member, struct operator_head *head, struct iovec *data);
@@ -88,6 +89,15 @@ uint64_t backup_sum(uint64_t sum, const void *data, size_t len);
 bool backup_head_read(struct backup *backup, const uint8_t *file, size_t len);
 /* Returns what is wrong with the file, or NULL. */
 const char *backup_check(struct backup *backup, const uint8_t *file, size_t len);
+
+/* backup_stream.c */
+#define STREAM_SPOOL	"the temporary file"	/* its name in messages */
+const char *temporary_directory(void);
+/* From now on standard output goes to a temporary file.  The end copies it to the real one. */
+void stream_output_begin(void);
+void stream_output_end(void);
+/* Returns a temporary file with all of standard input. */
+int stream_input_read(void);
 
 /* output.c: until output_end(), standard output goes to a file, which then replaces `path`. */
 void output_begin(const char *path, unsigned int mode);
