@@ -114,6 +114,7 @@ function layers_define(    parts)
 	may["lib/replica/disk"] = "system lib/client lib/replica/core"
 	may["lib/replica/driver"] = may["lib/*"] " lib/replica/core lib/replica/disk"
 	may["tools/*"] = "system public tools/common"
+	may["tools/common"] = may["tools/*"] " exec/config/change_value.h"
 	may["tools/fplay"] = may["tools/*"] " exec/config/parse.h"
 	may["tools/quorumtool"] = may["tools/*"] " corosync/ipc lib/client" \
 	    " exec/engines/votequorum/votequorum_predict.h"

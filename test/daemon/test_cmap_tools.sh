@@ -366,6 +366,58 @@ check "objctl -p: output" printed << 'END'
 boat.sail.area=12
 boat.sail.cloth=red flax
 END
+# Saved values come back unchanged.
+for byte in $(seq 255); do
+	# shellcheck disable=SC2059
+	printf "\\$(printf %o "$byte")"
+done > "$dir/bytes"
+corosync-objctl -w "saved.bytes=$(cat "$dir/bytes")" "saved.lines=$(printf 'a\nb\r\t')" \
+    'saved.slashes=\x0A \x5C \x5Cx41 \\x41 c:\x \n' "saved.word=$(printf 'K\303\266ln\302\233')"
+corosync-cmapctl -s saved.bin bin "$dir/bin"
+corosync-objctl --json saved > "$dir/before"
+corosync-objctl -b saved > "$dir/load"
+corosync-objctl -d saved
+check "objctl -p with escapes" run 0 corosync-objctl -p "$dir/load"
+check "objctl -p with escapes: no message" printed < /dev/null
+run 0 corosync-objctl --json saved
+check "objctl -p restores the saved values" printed < "$dir/before"
+corosync-objctl saved.bin > "$dir/load"
+check "objctl -p for a value that was saved without -b" run 0 corosync-objctl -p "$dir/load"
+check "objctl -p warns of that" grep -q 'save binary values with -b' "$dir/err"
+printf '%s\n' 'saved.plain=c:\x41\x5C\x0a\n\x0' > "$dir/load"
+corosync-objctl -p "$dir/load"
+check "objctl -p keeps backslashes that begin no escape of its output" \
+    run 0 corosync-objctl saved.plain
+check "objctl -p keeps backslashes: output" printed << 'END'
+saved.plain=c:\x5Cx41\x5Cx5C\x0a\n\x0
+END
+corosync-objctl -d saved
+
+# The work of -p for a key does not grow with the number of objects.
+mkfifo "$dir/lines"
+corosync-objctl -p - < "$dir/lines" &
+loader=$!
+processes="$processes $loader"
+exec 4> "$dir/lines"
+requests()		# Prints how many the loader has made, once it has set all earlier lines.
+{
+	echo "ship.at=$1" >&4
+	wait_for sh -c "corosync-objctl ship.at | grep -q -x ship.at=$1" &&
+		corosync-objctl runtime.connections | sed -n "s/.*:$loader:[0-9]*\.requests=//p"
+}
+seq -f 'many.o%.0f.key=1' 1000 >&4
+first=$(requests 1)
+seq -f 'many.o%.0f.key=2' 900 999 >&4
+second=$(requests 2)
+check "objctl -p finds an object without listing the others" [ $((second - first)) -le 900 ]
+seq -f 'many.o999.key%.0f=3' 100 >&4
+third=$(requests 3)
+check "objctl -p looks an object up once for its keys" [ $((third - second)) -le 400 ]
+corosync-objctl -d many ship
+check "objctl -p creates an object again that was deleted meanwhile" [ -n "$(requests 4)" ]
+exec 4>&-
+check "objctl -p has set all lines" wait "$loader"
+
 corosync-cmapctl -s price u8 1
 check "objctl -d" run 0 corosync-objctl -d car boat.sail ship price
 check "objctl -d: the keys do not exist any more" run 1 corosync-objctl boat.sail.area
@@ -374,6 +426,23 @@ check "objctl -w with a text for a number: message" grep -q "not of the key's ty
 check "objctl -w without a value" run 1 corosync-objctl -w car.colour
 check "objctl -w without a value: message" \
     complained "corosync-objctl: 'car.colour' is not OBJECT.KEY=VALUE"
+
+# --- both tools repeat the daemon's objection to a value
+ignored()		# TOOL TEXT
+{
+	grep -q -F "corosync-$1: $2" "$dir/err" && grep -q 'stored, but has no effect' "$dir/err" &&
+		text_wait log "have no effect: the database: $2"
+}
+check "objctl -w with an invalid setting" run 0 corosync-objctl -w totem.token=abc
+check "objctl says that it has no effect" ignored objctl "totem.token: 'abc' is not allowed"
+check "objctl -w with a valid setting" run 0 corosync-objctl -w totem.token=4000
+check "objctl -w with a valid setting: no message" printed < /dev/null
+check "cmapctl with an invalid setting" run 0 corosync-cmapctl -s logging.debug str loud
+check "cmapctl says that it has no effect" ignored cmapctl "logging.debug: 'loud' is not allowed"
+check "objctl -w with a setting that is only skipped" run 0 corosync-objctl -w totem.ip_dscp=x
+check "objctl says that it is skipped" grep -q "'x' is not allowed, so .* no effect" "$dir/err"
+check "it blocks no other change" [ "$(grep -c . "$dir/err")" = 1 ]
+corosync-objctl -d totem.token logging.debug totem.ip_dscp
 
 # --- cmap_keys(7) describes every key of the daemon
 page=$top/man/cmap_keys.7

@@ -12,6 +12,7 @@
 #include "tools/cmapctl/cmapctl.h"
 #include "tools/common/lines.h"
 #include "tools/common/patience.h"
+#include "tools/common/setting.h"
 #include "tools/common/trouble.h"
 
 #define VALUE_MAX	16384u	/* bytes; larger ones are refused by the daemon */
@@ -133,8 +134,11 @@ set_text(cmap_handle_t cmap, const char *key, const char *type, const char *text
 	patience_begin(PROGRAM);
 	error = cmap_set(cmap, key, &value.data, value.len, value.type);
 	patience_end();
-	if (error == CS_OK)
+	if (error == CS_OK) {
+		if (value.type != CMAP_VALUETYPE_BINARY)	/* Its text names a file. */
+			setting_warn(PROGRAM, key, text);
 		return EXIT_SUCCESS;
+	}
 	fprintf(stderr, "Failed to set key %s. Error %s\n", key, cs_strerror(error));
 	trouble_denied(PROGRAM, error);
 	return EXIT_FAILURE;

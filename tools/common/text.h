@@ -8,6 +8,7 @@
 #ifndef TOOLS_TEXT_H
 #define TOOLS_TEXT_H
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <corosync/util/utf8.h>
@@ -57,6 +58,42 @@ text_write(const void *text, size_t len, bool ascii)
 			size = 1;
 		}
 	}
+}
+
+/* The byte for which an escape of text_write() at the start of the text stands, or -1.  A sequence
+ * such as \x41 is plain text, because that function never writes it. */
+static inline int
+text_escaped_byte(const uint8_t *text, size_t len)
+{
+	int byte;
+
+	if (!text_is_escape(text, len))
+		return -1;
+	byte = (int) strtol((const char[]) { (char) text[2], (char) text[3], '\0' }, NULL, 16);
+	if (byte == '\\') {
+		uint8_t plain[4] = { '\\' };
+
+		memcpy(plain + 1, text + 4, len - 4 < 3 ? len - 4 : 3);
+		return text_is_escape(plain, sizeof plain) ? byte : -1;
+	}
+	return byte < ' ' || byte > '~' ? byte : -1;
+}
+
+/* Reverses text_write() in place.  Returns the length, because the result may have zero bytes. */
+static inline size_t
+text_unescape(char *text)
+{
+	const size_t len = strlen(text);
+	size_t count = 0;
+
+	for (size_t at = 0; at < len; count++) {
+		const int byte = text_escaped_byte((const uint8_t *) text + at, len - at);
+
+		text[count] = byte < 0 ? text[at] : (char) byte;
+		at += byte < 0 ? 1 : 4;
+	}
+	text[count] = '\0';
+	return count;
 }
 
 static inline void

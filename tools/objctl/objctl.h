@@ -12,6 +12,7 @@
 
 #define PROGRAM		"corosync-objctl"
 #define CONNECTIONS	"runtime.connections"
+#define BINARY_SHOWN	"**binary**(9)"	/* 9 is CONFDB_VALUETYPE_ANY */
 
 /* A key with its full name, "runtime.connections.active"; several may have the same one. */
 struct entry {

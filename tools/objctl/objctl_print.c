@@ -77,7 +77,7 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 	if (number_print(cmap_type(type), data, len, /* json= */ false))
 		return;
 	if (type == CONFDB_VALUETYPE_ANY && !binary && !is_text(bytes, len)) {
-		(void) printf("**binary**(%d)", (int) type);
+		(void) fputs(BINARY_SHOWN, stdout);
 		return;
 	}
 	text_write(bytes, len, /* ascii= */ type == CONFDB_VALUETYPE_ANY);

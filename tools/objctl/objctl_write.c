@@ -10,6 +10,8 @@
 #include "tools/objctl/objctl_write.h"
 #include "tools/common/lines.h"
 #include "tools/common/patience.h"
+#include "tools/common/setting.h"
+#include "tools/common/text.h"
 #include "tools/common/trouble.h"
 
 cs_error_t
@@ -171,12 +173,45 @@ delete_path(confdb_handle_t confdb, char *path)
 
 /* --- keys --- */
 
-int
-write_key(confdb_handle_t confdb, const char *text, bool is_new)
-{
-	const char *equals = strchr(text, '='), *dot = equals;
-	char key[CONFDB_NAME_MAX + 1];
+struct writer {
+	confdb_handle_t confdb;
+	bool is_new;
+	/* The object of the previous key.  A saved file lists the keys of an object together. */
+	char path[CONFDB_NAME_MAX + 1];
 	hdb_handle_t object;
+};
+
+/* Only a binary value can contain a zero byte. */
+static cs_error_t
+key_set(const struct writer *writer, const char *key, const char *value, size_t len)
+{
+	return confdb_key_create_typed(writer->confdb, writer->object, key, value, len,
+	    strlen(value) == len ? CONFDB_VALUETYPE_STRING : CONFDB_VALUETYPE_ANY);
+}
+
+static cs_error_t
+key_store(struct writer *writer, const char *path, const char *key, const char *value, size_t len)
+{
+	const bool is_known = !writer->is_new && strcmp(path, writer->path) == 0;
+	cs_error_t error;
+
+	/* This fails if another program has destroyed the object, which is then created again. */
+	if (is_known && key_set(writer, key, value, len) == CS_OK)
+		return CS_OK;
+	writer->path[0] = '\0';
+	error = path_make(writer->confdb, path, strlen(path), writer->is_new, &writer->object);
+	if (error != CS_OK)
+		return error;
+	if (strlen(path) < sizeof writer->path)
+		memcpy(writer->path, path, strlen(path) + 1);
+	return key_set(writer, key, value, len);
+}
+
+/* `text` is "OBJECT.KEY=VALUE", and has `len` bytes before its final zero byte.  It is changed. */
+static int
+assign(struct writer *writer, char *text, size_t len)
+{
+	char *equals = strchr(text, '='), *dot = equals;
 	cs_error_t error;
 
 	while (dot != NULL && dot > text && *dot != '.')
@@ -185,22 +220,38 @@ write_key(confdb_handle_t confdb, const char *text, bool is_new)
 		fprintf(stderr, "%s: '%s' is not OBJECT.KEY=VALUE\n", PROGRAM, text);
 		return EXIT_FAILURE;
 	}
-	(void) snprintf(key, sizeof key, "%.*s", (int) (equals - dot - 1), dot + 1);
+	*dot = *equals = '\0';
 	patience_begin(PROGRAM);
-	error = path_make(confdb, text, (size_t) (dot - text), is_new, &object);
-	if (error == CS_OK)
-		error = confdb_key_create_typed(confdb, object, key, equals + 1,
-		    strlen(equals + 1), CONFDB_VALUETYPE_STRING);
+	error = key_store(writer, text, dot + 1, equals + 1, len - (size_t) (equals + 1 - text));
 	patience_end();
-	if (error == CS_OK)
+	*dot = '.';
+	if (error == CS_OK) {
+		setting_warn(PROGRAM, text, equals + 1);
 		return EXIT_SUCCESS;
+	}
 	if (error == CS_ERR_ACCESS)
-		fprintf(stderr, "Could not set %.*s (%s): the value is too long or not of the "
+		fprintf(stderr, "Could not set %s (%s): the value is too long or not of the "
 		    "key's type, only the daemon may change it, or this user may change nothing\n",
-		    (int) (equals - text), text, cs_strerror(error));
+		    text, cs_strerror(error));
 	else
-		trouble_say(error, "Could not set %.*s", (int) (equals - text), text);
+		trouble_say(error, "Could not set %s", text);
 	return EXIT_FAILURE;
+}
+
+int
+write_key(confdb_handle_t confdb, const char *text, bool is_new)
+{
+	struct writer writer = { .confdb = confdb, .is_new = is_new };
+	char *copy = strdup(text);
+	int status;
+
+	if (copy == NULL) {
+		fprintf(stderr, "%s: no memory\n", PROGRAM);
+		return EXIT_FAILURE;
+	}
+	status = assign(&writer, copy, strlen(copy));
+	free(copy);
+	return status;
 }
 
 /* "OBJECT.KEY = VALUE" becomes "OBJECT.KEY=VALUE". */
@@ -221,32 +272,32 @@ spaces_drop(char *text)
 	end[1 + len] = '\0';
 }
 
-struct load {
-	confdb_handle_t confdb;
-	bool is_new;
-};
-
 static bool
-line_take(char *line, void *data)
+line_take(char *line, void *writer)
 {
-	const struct load *load = data;
+	char *value;
 
 	spaces_drop(line);
-	return write_key(load->confdb, line, load->is_new) == EXIT_SUCCESS;
+	value = strchr(line, '=');
+	value = value != NULL ? value + 1 : line + strlen(line);
+	if (strcmp(value, BINARY_SHOWN) == 0)
+		fprintf(stderr, "%s: warning: '%s' sets that text, and not the binary value; save "
+		    "binary values with -b\n", PROGRAM, line);
+	return assign(writer, line, (size_t) (value - line) + text_unescape(value)) == EXIT_SUCCESS;
 }
 
 int
 load_file(confdb_handle_t confdb, const char *path, bool is_new)
 {
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
-	struct load load = { .confdb = confdb, .is_new = is_new };
+	struct writer writer = { .confdb = confdb, .is_new = is_new };
 	bool good;
 
 	if (file == NULL) {
 		fprintf(stderr, "%s: cannot open %s: %s\n", PROGRAM, path, strerror(errno));
 		return EXIT_FAILURE;
 	}
-	good = lines_read(file, path, line_take, &load);
+	good = lines_read(file, path, line_take, &writer);
 	if (file != stdin)
 		(void) fclose(file);
 	return good ? EXIT_SUCCESS : EXIT_FAILURE;
