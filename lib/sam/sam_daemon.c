@@ -22,11 +22,19 @@
 #define GATHER_NS	UINT64_C(500000000)
 
 static void
+outage_begin(struct sam_daemon *daemon)
+{
+	daemon->outage = daemon->outage_seen = true;
+}
+
+static void
 lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
 {
 	const bool was_there = daemon->welcome;
 
 	daemon->client = client_close(daemon->client);
+	if (error != CS_ERR_ACCESS)		/* A daemon that refuses the user is running. */
+		outage_begin(daemon);
 	if (was_there)
 		daemon->since_ns = now_ns;
 	if (was_there && daemon->lost_ns == 0)
@@ -74,6 +82,15 @@ assume(struct sam_daemon *daemon, uint64_t now_ns)
 		daemon->assumed = false;
 }
 
+static void
+outage_update(struct sam_daemon *daemon)
+{
+	if (daemon->ping.hung)
+		outage_begin(daemon);
+	else if (sam_daemon_confirms_quorum(daemon))
+		daemon->outage = false;
+}
+
 /* An older daemon answers no question.  It reports quorum when it has shown the first record. */
 static bool
 is_mute(const struct sam_daemon *daemon)
@@ -97,6 +114,8 @@ quorum_take(struct sam_daemon *daemon, const struct client_record *record)
 	struct sam_wire_quorum quorum;
 
 	memcpy(&quorum, record->data, sizeof quorum);
+	if (daemon->quorate && quorum.quorate == 0)
+		outage_begin(daemon);
 	daemon->heard = true;
 	daemon->quorate = quorum.quorate != 0;
 	if (daemon->quorate)
@@ -165,6 +184,7 @@ sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns)
 	if (sam_ping_step(&daemon->ping, now_ns))
 		(void) client_send(daemon->client, SAM_RECORD_PING, NULL, 0);
 	assume(daemon, now_ns);
+	outage_update(daemon);
 	if (daemon->ended && !sam_daemon_is_awaited(daemon, now_ns)) {
 		(void) client_close(daemon->client);
 		*daemon = (struct sam_daemon) { .next_ns = SAM_NEVER, .ended = true };
@@ -194,6 +214,26 @@ bool
 sam_daemon_quorate(const struct sam_daemon *daemon)
 {
 	return daemon->assumed;
+}
+
+bool
+sam_daemon_confirms_quorum(const struct sam_daemon *daemon)
+{
+	return daemon->heard && daemon->quorate && !daemon->ping.hung;
+}
+
+void
+sam_daemon_forget_outages(struct sam_daemon *daemon)
+{
+	daemon->outage_seen = daemon->outage;
+}
+
+bool
+sam_daemon_has_answered(const struct sam_daemon *daemon)
+{
+	if (daemon->client == NULL)
+		return !daemon->outage;		/* It has refused the connection. */
+	return daemon->asked_ns == 0 || is_mute(daemon);
 }
 
 uint64_t

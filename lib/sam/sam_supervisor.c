@@ -74,6 +74,16 @@ is_replaced(const struct supervisor *s)
 	    && (s->sam->policy & SAM_RECOVERY_POLICY_RESTART) != 0;
 }
 
+/* An instance that connects before sam_start() cannot help failing during an outage. */
+static bool
+may_be_excused(const struct supervisor *s)
+{
+	const uint32_t policy = s->sam->policy & ~(uint32_t) SAM_RECOVERY_POLICY_CMAP;
+
+	return policy == SAM_RECOVERY_POLICY_QUORUM_RESTART && s->preparing && !s->marked
+	    && !s->ending;
+}
+
 static void
 instance_ended(struct supervisor *s)
 {
@@ -87,6 +97,13 @@ instance_ended(struct supervisor *s)
 	s->now.pid = 0;
 	if (s->now.channel.fd >= 0)
 		(void) close(s->now.channel.fd);
+	if (may_be_excused(s)) {
+		/* The instance may have noticed the outage first, so ask the daemon again. */
+		s->hold = SAM_HOLD_ANSWER;
+		s->next_ns = SAM_NEVER;
+		sam_report(s);
+		return;
+	}
 	if (!s->marked && (!s->checked || s->ending))
 		leave(s, /* failed= */ false);
 	s->state = SAM_STATE_FAILED;
@@ -158,14 +175,13 @@ health_look(struct supervisor *s, uint64_t checked_ns, uint64_t now_ns)
 static bool
 quorum_lacks(const struct supervisor *s)
 {
-	return (s->sam->policy & SAM_RECOVERY_POLICY_QUORUM) != 0
-	    && !sam_daemon_quorate(&s->daemon);
+	return s->daemon.needed && !sam_daemon_quorate(&s->daemon);
 }
 
 static void
 quorum_look(struct supervisor *s)
 {
-	const uint32_t quorate = sam_daemon_quorate(&s->daemon);
+	const uint32_t quorate = sam_daemon_confirms_quorum(&s->daemon);
 	uint32_t *word = &s->sam->page->quorate;
 
 	if (__atomic_exchange_n(word, quorate, __ATOMIC_SEQ_CST) != quorate && quorate != 0)
@@ -176,15 +192,33 @@ quorum_look(struct supervisor *s)
 	}
 }
 
+/* Each further attempt needs another outage, so a program that fails by itself ends. */
+static void
+hold_look(struct supervisor *s)
+{
+	if (s->hold == SAM_HOLD_ANSWER && s->daemon.outage_seen) {
+		s->hold = SAM_HOLD_QUORUM;
+		sam_report_state(s, SAM_STATE_FAILED);
+		sam_report_state(s, SAM_STATE_WAITING);
+	}
+	if (s->hold == SAM_HOLD_ANSWER && sam_daemon_has_answered(&s->daemon))
+		leave(s, /* failed= */ false);
+	if (s->hold == SAM_HOLD_QUORUM && !s->daemon.outage) {
+		s->hold = SAM_HOLD_NONE;
+		s->next_ns = 0;
+	}
+}
+
 /* --- messages of the process --- */
 
 static cs_error_t
 start(struct supervisor *s)
 {
+	s->preparing = false;
 	s->checked = true;
 	if (s->watch.doomed)			/* it is killed while it waits */
 		return CS_ERR_TRY_AGAIN;
-	if (quorum_lacks(s)) {
+	if (s->daemon.needed && !sam_daemon_confirms_quorum(&s->daemon)) {
 		sam_report_state(s, SAM_STATE_WAITING);
 		/* A handler of the program has got the signal, and the program wants to end. */
 		return s->ending ? CS_ERR_INTERRUPT : CS_ERR_TRY_AGAIN;
@@ -207,7 +241,7 @@ stop(struct supervisor *s)
 static void
 finalize(struct supervisor *s)
 {
-	s->checked = false;
+	s->preparing = s->checked = false;
 	sam_watch_end(&s->watch);
 	sam_report_state(s, SAM_STATE_STOPPED);
 	sam_report_end(s, /* failed= */ false);
@@ -365,6 +399,15 @@ is_request_to_end(const struct supervisor *s, int number, bool from_kernel)
 	return !sam_signal_is_ignored(s->now.pid != 0 ? s->now.pid : getpid(), number);
 }
 
+/* A supervisor that waits for the daemon ends like an instance that waits in sam_start(). */
+static void
+end_request(struct supervisor *s, int number)
+{
+	s->ending = true;
+	if (s->hold != SAM_HOLD_NONE)
+		s->status = number & 0x7f;
+}
+
 /* For its user, the supervisor is the program, so it passes signals on.  Those that come from the
  * terminal have also reached the process. */
 static void
@@ -382,7 +425,7 @@ signals_read(struct supervisor *s)
 			continue;
 		(void) sigaddset(&s->received, number);
 		if (is_request_to_end(s, number, from_kernel))
-			s->ending = true;
+			end_request(s, number);
 		if (s->now.pid == 0)
 			continue;
 		if (from_kernel)
@@ -442,7 +485,9 @@ instance_next(struct supervisor *s)
 	s->number = number;
 	s->begun_ns = clock_now_ns();
 	s->spare_ns = s->begun_ns + SPARE_NS;
+	s->preparing = true;
 	s->checked = false;
+	sam_daemon_forget_outages(&s->daemon);
 	(void) sigemptyset(&s->received);
 	sam_watch_end(&s->watch);
 	s->state = SAM_STATE_STOPPED;
@@ -506,6 +551,7 @@ supervise_instance(struct supervisor *s)
 		if (sam_daemon_step(&s->daemon, clock_now_ns()))
 			sam_report(s);
 		quorum_look(s);
+		hold_look(s);
 		health_look(s, checked_ns, now_ns);
 		r = spare_look(s);
 	}

@@ -123,6 +123,8 @@ struct sam_daemon {
 	bool heard;			/* it has reported whether there is quorum */
 	bool quorate;			/* what it reported */
 	bool assumed;			/* the result, which survives a restart of the daemon */
+	bool outage;			/* the daemon or quorum was lost, and quorum is not back */
+	bool outage_seen;		/* there was one since sam_daemon_forget_outages() */
 	uint32_t question;		/* the last one whether the keys show a record */
 	uint64_t asked_ns;		/* since when an answer is due; 0: none is */
 	bool answers;			/* it has answered a question; older daemons never do */
@@ -136,6 +138,13 @@ struct sam_daemon {
 bool sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns);
 /* Is there quorum, as far as we know? */
 bool sam_daemon_quorate(const struct sam_daemon *daemon);
+/* Has the present daemon reported quorum?  Unlike sam_daemon_quorate(), this does not assume that
+ * quorum survives a restart. */
+bool sam_daemon_confirms_quorum(const struct sam_daemon *daemon);
+/* Clears `outage_seen`, unless an outage lasts. */
+void sam_daemon_forget_outages(struct sam_daemon *daemon);
+/* Has the daemon answered the last question?  False if it still may. */
+bool sam_daemon_has_answered(const struct sam_daemon *daemon);
 uint64_t sam_daemon_deadline(const struct sam_daemon *daemon);
 int sam_daemon_fd(const struct sam_daemon *daemon);	/* -1: none */
 /* With `confirm`, the daemon is asked to say when its keys show this. */
@@ -152,6 +161,13 @@ void sam_daemon_end(struct sam_daemon *daemon, bool failed, uint64_t now_ns);
 
 #define GONE_MAX	16u		/* processes that are ending, perhaps with a core file */
 
+/* What the supervisor waits for after an instance has ended before sam_start(). */
+enum sam_hold {
+	SAM_HOLD_NONE,
+	SAM_HOLD_ANSWER,		/* the daemon's answer, which rules out an outage */
+	SAM_HOLD_QUORUM,		/* the end of the outage */
+};
+
 struct supervisor {
 	struct sam *sam;		/* each instance begins with a copy */
 	struct sam_signals signals;
@@ -162,6 +178,7 @@ struct supervisor {
 	uint64_t spare_ns;		/* when to make one */
 	uint32_t number, restarts;	/* of the present instance */
 	uint64_t begun_ns;
+	bool preparing;			/* it has called neither sam_start() nor sam_finalize() */
 	bool checked;			/* its end is a failure: it was started, or warned */
 	bool marked;			/* sam_mark_failed() was called */
 	struct sam_watch watch;
@@ -172,6 +189,7 @@ struct supervisor {
 	sigset_t received;		/* the signals that the supervisor got in this instance */
 	int status;			/* of the last instance, as waitpid() gives it */
 	uint64_t next_ns;		/* when the next instance starts */
+	enum sam_hold hold;
 	unsigned int quick_count;
 	pid_t gone[GONE_MAX];		/* 0: free */
 	pid_t holder_pid;		/* the one that the next instance waits for; 0: none */

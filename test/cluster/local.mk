@@ -120,6 +120,7 @@ cluster_tests += test/cluster/log.test
 cluster_tests += test/cluster/log_file.test
 cluster_tests += test/cluster/engine.test
 cluster_tests += test/cluster/sam.test
+cluster_tests += test/cluster/sam_example.test test/cluster/sam_outage.test
 cluster_tests += test/cluster/samfault.test
 cluster_tests += test/cluster/samkeys.test
 cluster_tests += test/cluster/savings.test test/cluster/broker.test

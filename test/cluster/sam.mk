@@ -9,3 +9,7 @@ test_cluster_samkeys_LDADD = libsam.la libcfg.la libcmap.la libconfdb.la libcpg.
 check_PROGRAMS += test/cluster/samservice
 test_cluster_samservice_SOURCES = test/cluster/samservice.c
 test_cluster_samservice_LDADD = libsam.la
+check_PROGRAMS += test/cluster/sammoment
+test_cluster_sammoment_SOURCES = test/cluster/sammoment.c
+test_cluster_sammoment_LDADD = libsam.la libcpg.la
+EXTRA_DIST += test/cluster/sam.bash

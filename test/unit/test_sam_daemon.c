@@ -315,6 +315,46 @@ START_TEST(restart_keeps_its_two_seconds)
 }
 END_TEST
 
+/* --- outages --- */
+
+/* One that has ended is remembered, and one that lasts cannot be forgotten. */
+START_TEST(outage_lasts_until_quorum_is_reported)
+{
+	connect_with(TIMEOUT_MS, true);
+	ck_assert(!watched.outage_seen);
+	answer = _i == 0 ? CS_ERR_LIBRARY : CS_OK;
+	hangs = _i == 1;
+	quorum.quorate = _i != 2;
+	timeout_report(TIMEOUT_MS);
+	(void) quorate_ms(2 * TIMEOUT_MS);
+	sam_daemon_forget_outages(&watched);
+	ck_assert(watched.outage && watched.outage_seen);
+	ck_assert(!sam_daemon_confirms_quorum(&watched));
+
+	answer = CS_OK;
+	hangs = false;
+	quorum.quorate = 1;
+	quorum_unread = true;
+	(void) quorate_ms(2000);
+	ck_assert(!watched.outage && watched.outage_seen);
+	sam_daemon_forget_outages(&watched);
+	ck_assert(!watched.outage_seen);
+}
+END_TEST
+
+/* Otherwise a program whose user may not connect would wait for ever after its failure. */
+START_TEST(refusal_is_no_outage)
+{
+	struct sam_daemon daemon = { .needed = true };
+	const bool refuses = _i == 1;
+
+	answer = refuses ? CS_ERR_ACCESS : CS_ERR_LIBRARY;
+	(void) sam_daemon_step(&daemon, DAY);
+	ck_assert_int_eq(daemon.outage_seen, !refuses);
+	ck_assert_int_eq(sam_daemon_has_answered(&daemon), refuses);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -335,6 +375,8 @@ main(void)
 	tcase_add_test(tcase, own_pauses_hide_no_hang);
 	tcase_add_loop_test(tcase, pings_need_the_flag_and_a_new_daemon, 0, 2);
 	tcase_add_loop_test(tcase, restart_keeps_its_two_seconds, 0, 2);
+	tcase_add_loop_test(tcase, outage_lasts_until_quorum_is_reported, 0, 3);
+	tcase_add_loop_test(tcase, refusal_is_no_outage, 0, 2);
 	tcase_set_timeout(tcase, 60);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
