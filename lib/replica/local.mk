@@ -8,6 +8,7 @@ libreplicaparts_la_SOURCES = lib/replica/core/answers.c lib/replica/core/backlog
 	lib/replica/core/lease.c lib/replica/core/lineage.c lib/replica/core/log.c \
 	lib/replica/core/log.h lib/replica/core/node_history.c lib/replica/core/offer.c \
 	lib/replica/core/operator.h lib/replica/core/pace.c lib/replica/core/parts.h \
+	lib/replica/core/promises.c \
 	lib/replica/core/requests.c lib/replica/core/rivals.c lib/replica/core/round.c \
 	lib/replica/core/skip.c lib/replica/core/status.c lib/replica/core/suspect.c \
 	lib/replica/core/suspect.h lib/replica/core/view.c lib/replica/core/voters.c \

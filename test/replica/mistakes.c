@@ -540,13 +540,14 @@ episode_end(void)
 }
 
 #ifdef WIRE_RUNS
-/* Three of 13 seeds end with a trial, so that it meets whatever the mistakes have left behind. */
+/* Five of 13 seeds end with a trial, so that it meets whatever the mistakes have left behind. */
 static void
 trial_run(uint64_t seed)
 {
 	static const struct promise trials[] = {
 		{ "deployment", deployment_trial, false }, { "thin-link", thin_link_trial, false },
-		{ "idle-hang", idle_hang_trial, false },
+		{ "idle-hang", idle_hang_trial, false }, { "slow-state", slow_state_trial, false },
+		{ "handover", handover_trial, false },
 	};
 
 	for (size_t i = 0; i < sizeof trials / sizeof trials[0]; i++) {

@@ -95,9 +95,8 @@ mutant - "successors forget a state on disk" "an interrupted deployment" round \
     'hello->electorate.durable_from != 0' 'false'
 mutant - "an empty voter always counts" "two histories" election \
     'weight -= empty_weight;' ';'
-mutant - "rounds do not hand promises on" "promises" lease \
-    'lease_inherit(core, says->holder, now_ns + says->holder_ns);
-		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);' ''
+mutant - "rounds do not hand promises on" "promises" promises \
+    'answer_inherit(core, hello, now_ns);' ';'
 mutant - "the start does not wait for an empty founder" "an empty founder" election \
     'electorate->founding |= verdict->founds;' ''
 mutant - "each half of the voters is a quorum" "halves" voters \
@@ -217,7 +216,7 @@ mutant 3 "a snapshot claims the commands that were not applied yet" "$lost" requ
 mutant 3 "a draft counts without its sums" "snapshot" fetch \
     'if (sum == ' 'if (true || '
 mutant 2 "a new leader does not wait for the last one" "one leader" lease \
-    'now_ns < lease->others_ns || ' ''
+    'now_ns < promises_end_ns(lease) || ' ''
 mutant 23 "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant 1 "a new leader keeps the term" "terms" lease \
@@ -288,7 +287,7 @@ mutant 7 "a replica acknowledges before the sync" "$lost" durable \
 mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
     'return files->sync(files->context, NULL);' 'return 0;'
 mutant 1 "a restart forgets the promises to the leader" "one leader" durable \
-    'core->disk.owed_ns = ' ''
+    'disk->owes = true;' ''
 rare=yes
 mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable \
     'most(core->promised, stored.term_max)' '0'

@@ -148,6 +148,8 @@ process_start(struct process *p)
 
 	NEW_OR_RELEASED(settings.waits_if_lost = run.waits_if_lost, (void) 0);
 	NEW_OR_RELEASED(settings.dispute_keep_bytes = 128u << 20, (void) 0);
+	if (run.lease_ns != 0)
+		settings.lease_ns = run.lease_ns;
 	core_init(&p->core, &settings);
 	p->old = old;
 	p->lacks_lineage = old || (run.kind == WITH_OLD && below(3) == 0);
@@ -365,6 +367,12 @@ job_is_slow(const struct process *p)
 	return p->apply_ns != 0 && p->job.kind == JOB_APPLY && p->job.data != NULL;
 }
 
+static uint64_t
+job_time_ns(const struct process *p)
+{
+	return job_is_slow(p) ? p->apply_ns : p->job.kind == JOB_RESTORE ? p->restore_ns : 0;
+}
+
 bool
 is_blocked(const struct process *p)
 {
@@ -400,9 +408,9 @@ program_step(struct process *p)
 		}
 		job_begin(p);
 		busy = true;
-		if (job_is_slow(p))
-			p->slow_ns = run.now_ns + p->apply_ns;
-		if (job_is_slow(p) || (below(8) == 0 && !is_blocked(p)))
+		if (job_time_ns(p) != 0)
+			p->slow_ns = run.now_ns + job_time_ns(p);
+		if (job_time_ns(p) != 0 || (below(8) == 0 && !is_blocked(p)))
 			return true;
 		job_end(p);
 		if (is_blocked(p)) {
@@ -428,6 +436,17 @@ process_may_close(const struct process *p)
 	    && run.count > 1) || process_may_end(p);
 }
 
+/* The library writes what is left before it ends, unless the disk is too slow. */
+static void
+disk_flush(struct process *p)
+{
+	const bool is_ready = p->on_disk && p->writing == DISK_IDLE && !p->disk_hangs;
+	const bool may_fail = p->disk.calls_left != 0 || p->disk.failed;
+
+	if (is_ready && !may_fail && store_take(&p->store, &p->core, clock_of(p)))
+		store_write(&p->store);
+}
+
 /* The program waits until it may leave without a loss, so no close may need an operator.  An empty
  * founder that goes away unnoticed is lost for the first start. */
 static void
@@ -442,6 +461,7 @@ close_observe(struct process *p)
 		return;
 	trace(p, "The replica has closed.");
 	close_count++;
+	disk_flush(p);
 	process_end(p);
 }
 
@@ -513,7 +533,7 @@ history_read(struct process *p)
 static void
 history_record(struct process *p)
 {
-	const bool is_due = p->joined && p->core.unmarked && p->core.origin != 0;
+	const bool is_due = p->joined && core_mark_is_due(&p->core);
 
 	if (!is_due || (run.now_ns / run.step_ns % 4 != 0 && !p->core.stopped))
 		return;

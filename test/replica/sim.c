@@ -17,12 +17,13 @@
  * directories are damaged and copied.  After a last power failure a bare majority must start.
  *
  * In one of 16 seeds, or in all with REPLICA_SLOW, apply() is slow in some programs during the
- * faults, and the flood of overload.c follows.
+ * faults, and the flood of overload.c follows.  In one of 17, or in all with REPLICA_SLOW_STATE,
+ * snapshot() and restore() take up to four leases, until the replicas have worked again.
  *
  * In one of three seeds, or in all with REPLICA_NODES, the count is that of the nodes, and most
  * of these have several replicas on a node.  In some of them programs start with the library of
- * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Three of 13 seeds
- * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 2).  REPLICA_FEW_VOTERS ends a
+ * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Five of 13 seeds
+ * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 4).  REPLICA_FEW_VOTERS ends a
  * seed with the hang that test/KNOWN-FAILURES.md lists.  One of 13 seeds ends with a dispute of
  * digests, or all with REPLICA_DISPUTE.  In another one, or with REPLICA_ABSENCE, replicas fall
  * behind during such a dispute.
@@ -42,7 +43,10 @@
 #define BEAT_NS		(LARGE_LEASE_NS / 4)
 #define REST_BEATS	12
 
-enum trial { TRIAL_DEPLOYMENT, TRIAL_THIN_LINK, TRIAL_IDLE_HANG, TRIAL_NONE };
+enum trial {
+	TRIAL_DEPLOYMENT, TRIAL_THIN_LINK, TRIAL_IDLE_HANG, TRIAL_SLOW_STATE, TRIAL_HANDOVER,
+	TRIAL_NONE
+};
 
 static uint64_t restart_count;
 
@@ -222,6 +226,10 @@ trial_run(enum trial trial)
 		thin_link_trial();
 	else if (trial == TRIAL_IDLE_HANG)
 		idle_hang_trial();
+	else if (trial == TRIAL_SLOW_STATE && run.process_count == run.count)
+		slow_state_trial();
+	else if (trial == TRIAL_HANDOVER && run.process_count == run.count)
+		handover_trial();
 }
 
 /* The restart may lose commands, so the history ends before it. */
@@ -247,6 +255,8 @@ run_finish(bool floods, enum trial trial)
 	CHECKED("the replicas work again");
 	if (!works)
 		return run.failure != NULL ? run.failure : hang_name();
+	EACH(p)
+		p->snapshot_ns = p->restore_ns = 0;
 	CHECKED("all requests end, and the states agree");
 	if (!replicas_agree())
 		return "progress: a request stays open, or the states differ";
@@ -315,7 +325,7 @@ nodes_draw(bool has_spares)
 }
 
 static void
-processes_draw(bool shares_nodes, bool is_slow)
+processes_draw(bool shares_nodes, bool is_slow, bool has_slow_state)
 {
 	EACH(p) {
 		const uint32_t index = (uint32_t) (p - processes);
@@ -330,6 +340,8 @@ processes_draw(bool shares_nodes, bool is_slow)
 		simdisk_init(&p->disk, below(NEVER));
 		p->back_ns = below(20 * MS_NS);
 		p->apply_ns = is_slow && below(2) == 0 ? MS_NS << below(6) : 0;
+		p->snapshot_ns = has_slow_state ? below(4 * LEASE_NS) : 0;
+		p->restore_ns = has_slow_state ? below(4 * LEASE_NS) : 0;
 	}
 }
 
@@ -353,9 +365,16 @@ faults_end(void)
 static enum trial
 trial_choose(uint64_t seed)
 {
+	static const enum trial trials[13] = {
+		TRIAL_DEPLOYMENT, TRIAL_THIN_LINK, TRIAL_IDLE_HANG, TRIAL_NONE, TRIAL_NONE,
+		TRIAL_SLOW_STATE, TRIAL_HANDOVER, TRIAL_NONE, TRIAL_NONE, TRIAL_NONE, TRIAL_NONE,
+		TRIAL_NONE, TRIAL_NONE
+	};
 	const char *name = getenv("REPLICA_TRIAL");
 
-	return (enum trial) least(name != NULL ? strtoull(name, NULL, 10) : seed % 13, TRIAL_NONE);
+	if (name != NULL)
+		return (enum trial) least(strtoull(name, NULL, 10), TRIAL_NONE);
+	return trials[seed % 13];
 }
 
 static const char *
@@ -398,7 +417,8 @@ seed_run(uint64_t seed, bool tracing)
 		run.extra_copies = (size_t) below(1000);
 		run.byte_ns = 100 + below(900);
 	}
-	processes_draw(shares_nodes, is_slow);
+	processes_draw(shares_nodes, is_slow,
+	    seed % 17 == 5 || getenv("REPLICA_SLOW_STATE") != NULL);
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
 		step();
 		if (voters_have_changed() && below(2) == 0)

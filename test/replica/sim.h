@@ -60,6 +60,7 @@ struct process {
 	bool knows_bad, disk_hangs;
 	uint64_t apply_ns;		/* each command takes so long */
 	uint64_t snapshot_ns;		/* not 0: a snapshot stops the program for so long */
+	uint64_t restore_ns;		/* and a restore */
 	enum { DISK_IDLE, DISK_TAKEN, DISK_WRITTEN } writing;
 	uint64_t disk_ns, birth;
 	struct store store;
@@ -80,6 +81,7 @@ struct run {
 	bool (*crashes)(struct process *p);	/* whether its job ends the program; may be NULL */
 	uint32_t sides[PROCESSES_MAX];
 	uint64_t step_ns;
+	uint64_t lease_ns;		/* of programs that start; 0: the usual one */
 	bool waits_if_lost;
 	bool each_node;			/* the programs state no count */
 	bool checks_nodes;		/* and no fault leaves a node without a voter */
@@ -154,6 +156,8 @@ void overload_run(void);
 void deployment_trial(void);
 void thin_link_trial(void);
 void idle_hang_trial(void);
+void slow_state_trial(void);
+void handover_trial(void);
 void dispute_trial(void);
 void absence_trial(void);
 #endif

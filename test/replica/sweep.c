@@ -25,6 +25,7 @@ static const struct rare_case {
 	{ "rot", 3 }, { "old-history", 2 }, { "old-history-chosen", 2 },
 	{ "old-directories", 4 }, { "old-directories-chosen", 2 }, { "late-record", 2 },
 	{ "deployment", 2 }, { "thin-link", 2 }, { "idle-hang", 2 }, { "ancestor", 3 },
+	{ "slow-state", 2 }, { "handover", 2 },
 };
 
 /* process.c and trials.c make these only in a run without an operator. */

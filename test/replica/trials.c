@@ -214,6 +214,154 @@ idle_hang_trial(void)
 	work_expect("hang: the replica does not return when its program does");
 }
 
+/* --- slow snapshots and restores ----------------------------------------------------------- */
+
+static bool
+is_ready_voter(const struct process *p)
+{
+	return p->alive && p->core.view.votes && p->core.status.state == REPLICA_READY;
+}
+
+/* A leader that compacts its directory with a slow snapshot() rightly loses the lead. */
+static const struct process *
+compactions_end(void)
+{
+	EACH(p)
+		p->store.compact_bytes = 8u << 20;
+	return trial_begin("Snapshots and restores become slow.", OFFER_NS);
+}
+
+/* A snapshot takes from 3 leases to 77 s, which is beyond the first two timeouts of a donor. */
+void
+slow_state_trial(void)
+{
+	const struct process *leader = compactions_end();
+	const uint64_t snapshot_ns = 3 * LEASE_NS << below(below(8) == 0 ? 9 : 5);
+	const uint64_t restore_ns = below(2) * (LEASE_NS << below(8));
+	const uint64_t limit_ns = run.now_ns + snapshot_ns + restore_ns + 2 * SETTLE_NS;
+	struct process *asker;
+	uint64_t term;
+
+	if (leader == NULL)
+		return;
+	CHECKED("a wiped replica gets the first snapshot that completes");
+	term = leader->core.status.term;
+	asker = &processes[((uint64_t) (leader - processes) + 1) % run.process_count];
+	EACH(p) {
+		p->snapshot_ns = snapshot_ns;
+		p->restore_ns = restore_ns;
+	}
+	replica_empty(asker);
+	while (!is_ready_voter(asker) && run.now_ns < limit_ns && run.failure == NULL)
+		step();
+	expect(is_ready_voter(asker), "slow state: one snapshot and one restore are not enough");
+	expect(leads(leader) && leader->core.status.term == term,
+	    "slow state: the leader changes");
+	EACH(p)
+		p->snapshot_ns = p->restore_ns = p->made_ns = 0;
+	work_expect("slow state: the replicas do not work afterwards");
+}
+
+/* --- rolling deployments with a long lease ------------------------------------------------- */
+
+#define LONG_LEASE_NS	(4 * SEC_NS)
+#define GAP_NS		SEC_NS		/* without a leader */
+#define RESTARTS	6
+
+static void
+lease_set(uint64_t lease_ns)
+{
+	run.lease_ns = lease_ns;
+	EACH(p)
+		p->core.settings.lease_ns = lease_ns;
+}
+
+static void
+program_close(struct process *p)
+{
+	trace(p, "The program closes.");
+	core_close(&p->core, NEVER, clock_of(p));
+	lead_give_up(p, true);
+}
+
+/* Each program that may run is a READY voter. */
+static bool
+deployment_is_done(void)
+{
+	bool is_done = leader_find() != NULL;
+
+	EACH(p)
+		is_done &= p->back_ns == NEVER || (is_ready_voter(p) && p->has_voted && !closes(p));
+	return is_done;
+}
+
+static void
+deployment_await(uint64_t gap_max_ns)
+{
+	const uint64_t end_ns = run.now_ns + 2 * LONG_LEASE_NS;
+	uint64_t led_ns = run.now_ns;
+
+	do {
+		step();
+		led_ns = leader_find() != NULL ? run.now_ns : led_ns;
+		expect(run.now_ns - led_ns <= gap_max_ns, "handover: it waits for the lease");
+		expect(run.now_ns < end_ns, "handover: a replica does not return");
+	} while (!deployment_is_done() && run.failure == NULL);
+}
+
+/* A voter misses a handover, and returns while the leader that it knew is away. */
+static void
+handover_miss(struct process *voter)
+{
+	struct process *first = leader_find();
+
+	process_end(voter);
+	voter->back_ns = NEVER;
+	program_close(first);
+	for (int i = 0; i < REPAIR_STEPS && first->alive; i++)
+		step();
+	first->back_ns = NEVER;
+	voter->back_ns = 0;
+	deployment_await(GAP_NS);
+	if (run.failure == NULL) {
+		program_close(leader_find());
+		deployment_await(GAP_NS);
+	}
+	first->back_ns = 0;
+}
+
+/* Voters close or are killed, and leaders close.  The checker of the history finds two leaders. */
+void
+handover_trial(void)
+{
+	if (trial_begin("The lease becomes long.", SETTLE_NS) == NULL)
+		return;
+	CHECKED("an orderly handover waits for no lease, also after restarts");
+	lease_set(LONG_LEASE_NS);
+	trial_wait(LEASE_NS, STEP_NS);
+	run.load = 64;
+	for (int i = 0; i < RESTARTS && run.failure == NULL; i++) {
+		struct process *p = below(3) == 0 ? leader_find() : &processes[below(run.count)];
+		const uint64_t kind = below(6);
+		const bool stops_all = kind == 0 && run.durable;
+
+		if (stops_all)
+			EACH(q)
+				program_close(q);
+		else if (leads(p) || kind < 3)
+			program_close(p);
+		else if (kind == 3 && run.count >= 5)
+			handover_miss(p);
+		else
+			process_end(p);
+		deployment_await(stops_all ? 2 * GAP_NS : GAP_NS);
+	}
+	lease_set(LEASE_NS);
+	run.load = 0;
+	trial_wait(LONG_LEASE_NS + SETTLE_NS, COARSE_STEP_NS);
+	work_expect("handover: the replicas do not work afterwards");
+}
+
 /* --- copies during a dispute of digests ---------------------------------------------------- */
 
 #define FLAW		(UINT64_C(1) << 40)	/* in `place`, so that snapshots carry it */

@@ -129,8 +129,7 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 	round_forget(core, now_ns);
 	if (member_count < core->member_count)
 		core->close.parted_ns = now_ns;
-	core->lease.others_ns = most(core->lease.others_ns, now_ns + core->disk.owed_ns);
-	core->disk.owed_ns = 0;
+	promises_resume(core, now_ns);
 	core->round.rules = &editions[EDITION_NEWEST];
 	core->round.patient = false;
 	core->member_count = member_count;
@@ -271,7 +270,7 @@ note_deliver(struct core *core, uint64_t sender, struct reader body, uint64_t no
 	if (!wire_get(&body, &note, sizeof note))
 		return;
 	if (note.kind == NOTE_HEALTH)
-		health_deliver(core, sender, note.value);
+		health_deliver(core, sender, note.value, now_ns);
 	else if (note.kind == NOTE_PROGRESS)
 		backlog_deliver(core, sender, &note);
 	else
@@ -307,7 +306,9 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 			offer_deliver(core, head->sender, &transfer, now_ns);
 		else if (transfer.to == core->settings.id)
 			fetch_deliver(core, head, nodeid, &transfer, body, now_ns);
-		else if (head->sender == core->settings.id && head->type != WIRE_WANT)
+		else if (head->type == WIRE_WANT)
+			offer_asker_remove(core, head->sender);
+		else if (head->sender == core->settings.id)
 			offer_delivered(core, transfer.to);
 		if (head->type != WIRE_WANT && body.left > PACE_BYTES_MIN)
 			core->round.transfer_ns = now_ns + core->lease.length_ns;

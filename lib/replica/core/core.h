@@ -16,6 +16,7 @@
 #define NEVER		UINT64_MAX
 #define LEASE_MS_MAX	60000u
 #define SNAPSHOT_PATIENCE_NS	(30 * SEC_NS)	/* it doubles each time that it is exceeded */
+#define PATIENCE_DOUBLINGS_MAX	24		/* which gives 16 years */
 #define LATE_ACK_NS		(5 * MS_NS)	/* when the sender of a command does not need it */
 #define CORE_STATE_BYTES_MAX	8192u
 #define REASON_BYTES	sizeof ((struct replica_status *) NULL)->reason
@@ -69,6 +70,7 @@ struct hello {
 	struct wire_preface preface;
 	struct wire_annex annex;
 	struct wire_suspect recorded;
+	struct wire_former former;	/* id 0: the HELLO has no such promise */
 	struct lineage lineage;
 	struct electorate electorate;
 };
@@ -132,9 +134,16 @@ struct view {
 	bool batch_was_full;
 };
 
+struct promises {			/* the time that remains of those in struct lease */
+	uint64_t holder, holder_ns;
+	uint64_t others_ns;		/* of all that the holder waits for */
+};
+
 struct lease {
-	/* No replica but `holder` leads before holder_ns, and that one not before others_ns. */
-	uint64_t holder, holder_ns, others_ns;
+	/* No replica but `holder` leads before holder_ns.  That one waits for the promise to an
+	 * earlier holder, which `former` may still release, and for those that name nobody. */
+	uint64_t holder, holder_ns;
+	uint64_t former, former_ns, unnamed_ns;
 	uint64_t length_ns;		/* of the present leader's lease */
 	uint64_t echo, beat_ns, silent_ns;
 	uint64_t until_ns, term;	/* of this replica as the leader */
@@ -147,6 +156,7 @@ struct lease {
 	bool awaits_notice;		/* it has stepped down, but lets no other one lead yet */
 	bool resigns, stalled;
 	bool vacant;			/* all declined in the last round */
+	bool is_idle;			/* the holder closes and has released, so it never leads */
 };
 
 struct snapshot {
@@ -245,8 +255,10 @@ struct durability {			/* what the host's store has of this replica */
 	uint64_t synced_serial, synced_end;
 	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */
 	uint64_t state_serial;		/* the replica becomes no voter until that is */
-	uint64_t term_max, lease_ns;	/* no promise is higher or longer */
-	uint64_t owed_ns;		/* to leaders by the last process; it runs from the join */
+	uint64_t term_max;		/* no promised term is higher */
+	struct promises bounds;		/* no promise to a leader is longer */
+	bool owes;			/* the last process made them; they run from the join */
+	bool may_have_led;		/* that process may have; the first view clears this */
 };
 
 struct closing {
@@ -281,6 +293,8 @@ struct health {
 	bool unresponsive;		/* it has left the wake-up undispatched for too long */
 	uint64_t look_ns, awake_ns;	/* the last tick, and the first one after a pause */
 	uint64_t view_ns, late_ns;	/* until the second one a late member may have the turn */
+	uint64_t offered_ns;		/* another voter has completed a snapshot; 0: none has */
+	uint64_t due_ns;		/* since then a snapshot or restore awaits a dispatch */
 };
 
 struct recent {
@@ -460,6 +474,7 @@ cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64
 /* Whether the daemon records the history of its node, and what it has; 0: nothing yet.  If that
  * has replaced the state, it is as with core_renew(). */
 void core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_t new_id);
+bool core_mark_is_due(const struct core *core);
 /* The node will remember that there has been a state, and `node_history`. */
 void core_marked(struct core *core);
 /* The request ends when a view begins, or when a replica with a state comes or goes. */

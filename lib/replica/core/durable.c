@@ -9,7 +9,9 @@
 #define TERMS_AHEAD	1024
 
 struct stored {				/* followed by a preface and a HELLO */
-	uint64_t id, term_max, lease_ns, skipped;
+	uint64_t id, term_max;
+	uint64_t lease_ns;		/* bounds all promises, for readers without HELLO_BOUNDS */
+	uint64_t skipped;
 };
 
 static_assert(sizeof(struct stored) + sizeof(struct wire_preface) + sizeof(struct wire_hello)
@@ -21,11 +23,13 @@ static_assert(sizeof(struct wire_annex) + WIRE_RUNS * sizeof(struct wire_run)
 size_t
 core_state_write(const struct core *core, uint8_t *buffer)
 {
-	const struct stored stored = { core->settings.id, core->disk.term_max, core->disk.lease_ns,
+	const struct promises *bounds = &core->disk.bounds;
+	const struct stored stored = { core->settings.id, core->disk.term_max,
+	    most(most(bounds->holder_ns, bounds->others_ns), core->lease.length_ns),
 	    core->skipped };
 	uint8_t *at = preface_write(core, wire_put(buffer, &stored, sizeof stored));
 
-	return (size_t) (hello_write(core, at, NEVER) - buffer);
+	return (size_t) (hello_store(core, at) - buffer);
 }
 
 size_t
@@ -35,6 +39,26 @@ core_annex_write(const struct core *core, uint8_t *buffer)
 	uint8_t *at = annex_write(core, buffer, 0);
 
 	return (size_t) (wire_put(at, &seen_history, sizeof seen_history) - buffer);
+}
+
+/* An older library has not stored whom its promises were for.  A promise to the last process of
+ * this replica has ended if that process released it, and otherwise binds this one too. */
+static void
+promises_load(struct core *core, const struct hello *hello, const struct stored *stored)
+{
+	const struct wire_hello *says = &hello->says;
+	struct durability *disk = &core->disk;
+
+	disk->owes = true;
+	disk->may_have_led = !hello_has(hello, HELLO_BOUNDS) || !hello_has(hello, HELLO_RELEASES);
+	if (!hello_has(hello, HELLO_BOUNDS))
+		disk->bounds = (struct promises) { .others_ns = stored->lease_ns };
+	else if (says->holder != stored->id)
+		disk->bounds = (struct promises) { says->holder, says->holder_ns, says->others_ns };
+	else if (disk->may_have_led)
+		disk->bounds.others_ns = most(says->holder_ns, says->others_ns);
+	else
+		disk->bounds.others_ns = says->others_ns;
 }
 
 bool
@@ -57,7 +81,7 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->settings.id = stored.id;
 	core->promised = most(core->promised, stored.term_max);
 	core->disk.term_max = stored.term_max;
-	core->disk.lease_ns = core->disk.owed_ns = stored.lease_ns;
+	promises_load(core, &hello, &stored);
 	core->origin = hello.says.origin;
 	core->log_term = hello.says.log_term;
 	core->start = (replica_start_t) hello.preface.start;
@@ -152,19 +176,30 @@ durable_promise(struct core *core)
 	core->disk.hello_serial = ++core->disk.serial;
 }
 
-/* Called when the promises to leaders have changed. */
+/* A bound grows before the next acknowledgement.  It shrinks by at least half, to save writes. */
+static void
+bound_follow(struct durability *disk, uint64_t *bound_ns, uint64_t left_ns)
+{
+	if (left_ns > *bound_ns)
+		disk->ack_serial = ++disk->serial;
+	else if (left_ns < *bound_ns && left_ns <= *bound_ns / 2)
+		disk->serial++;
+	else
+		return;
+	*bound_ns = left_ns;
+}
+
+/* Called when the promises to leaders have changed.  The holder changes only with the view, whose
+ * adoption is stored before an echo counts. */
 void
 durable_lease(struct core *core, uint64_t now_ns)
 {
-	const struct lease *lease = &core->lease;
-	const uint64_t left_ns = most(most(lease->holder_ns, lease->others_ns),
-	    now_ns + lease->length_ns) - now_ns;
+	const struct promises left = promises_left(&core->lease, now_ns);
+	const uint64_t next_ns = core->lease.is_idle ? 0 : core->lease.length_ns;
+	struct promises *bounds = &core->disk.bounds;
 
-	if (left_ns > core->disk.lease_ns)
-		core->disk.ack_serial = ++core->disk.serial;
-	else if (left_ns <= core->disk.lease_ns / 2)
-		core->disk.serial++;
-	else
-		return;
-	core->disk.lease_ns = left_ns;
+	assert(!core->disk.owes);
+	bounds->holder = left.holder;
+	bound_follow(&core->disk, &bounds->holder_ns, most(left.holder_ns, next_ns));
+	bound_follow(&core->disk, &bounds->others_ns, left.others_ns);
 }

@@ -12,6 +12,7 @@
 
 #define FETCH_REPEAT_NS		(250 * MS_NS)
 #define FETCH_REFUSED_NS	SEC_NS
+#define DRAFT_REST_NS		SEC_NS	/* then a complete snapshot is worth more */
 #define FETCH_PIECES		16
 
 void
@@ -116,38 +117,66 @@ fetch_finish(struct core *core)
 		core->commit = core->failed = core->applied + 1;
 		requests_end(core, NEVER, true);
 	}
-	fetch->donor = fetch->refuser_nodeid = 0;
+	fetch->donor = fetch->turn = fetch->refuser_nodeid = 0;
 	fetch->donor_failed = false;
 	core->origin = core->view.origin;
 	core->ready_index = core->log.end;
 	view_adopt(core);
 }
 
-/* The donor stays if it can.  Otherwise the choice differs between replicas and attempts.  One that
- * closes or hangs comes later, and one with a failed command comes last. */
+/* A replica that closes or hangs declines the lead. */
+enum fitness { FIT, FIT_DECLINES, FIT_FAILED };
+
+static enum fitness
+donor_fitness(const struct hello *hello)
+{
+	return hello_has(hello, HELLO_FAILED) ? FIT_FAILED
+	    : hello_has(hello, HELLO_DECLINES) ? FIT_DECLINES : FIT;
+}
+
+/* A donor also declines the lead while its snapshot() is slow, so that is no reason to leave it.
+ * fetch_tick() replaces one that hangs. */
+static bool
+donor_stays(const struct core *core, const struct hello *donor, enum fitness best)
+{
+	const bool may_go = hello_has(donor, HELLO_CLOSING) && core->fetch.snapshot.data == NULL;
+
+	if (donor_fitness(donor) == best)
+		return true;
+	return donor_fitness(donor) != FIT_FAILED && !may_go;
+}
+
+/* The choice differs between replicas and attempts.  A slow snapshot() costs a leader its lead, so
+ * the leader is the last one to be tried. */
 static const struct hello *
 donor_choose(const struct core *core, const struct verdict *verdict)
 {
 	const struct round *round = &core->round;
-	const struct hello *able[REPLICA_COUNT_MAX];
-	uint64_t count = 0;
+	const struct hello *last = round_hello(round, core->fetch.donor);
+	const struct hello *able[REPLICA_COUNT_MAX], *leader = NULL;
+	enum fitness best = FIT_FAILED;
+	uint64_t count = 0, turn;
 
-	for (int pass = 0; pass < 3 && count == 0; pass++)
-		for (uint32_t i = 0; i < round->hello_count; i++) {
-			const struct hello *hello = round->hello[i];
-			const bool fit = pass > 0 || !hello_has(hello, HELLO_DECLINES);
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (election_is_synced(verdict, round->hello[i]))
+			best = (enum fitness) least(best, donor_fitness(round->hello[i]));
+	if (last != NULL && election_is_synced(verdict, last) && donor_stays(core, last, best))
+		return last;
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct hello *hello = round->hello[i];
 
-			if (!election_is_synced(verdict, hello)
-			    || (pass < 2 && hello_has(hello, HELLO_FAILED)))
-				continue;
-			if (hello->id == core->fetch.donor
-			    && (fit || core->fetch.snapshot.data != NULL))
-				return hello;
-			if (fit)
-				able[count++] = hello;
-		}
-	assert(count > 0);
-	return able[(core->settings.id + core->fetch.turn) % count];
+		if (!election_is_synced(verdict, hello) || donor_fitness(hello) != best)
+			continue;
+		if (hello->id == core->lease.holder)
+			leader = hello;
+		else
+			able[count++] = hello;
+	}
+	assert(count > 0 || leader != NULL);
+	if (count == 0)
+		return leader;
+	turn = core->fetch.turn % (count + (leader != NULL));
+	return turn == count ? leader : able[(core->settings.id + turn) % count];
 }
 
 void
@@ -324,16 +353,40 @@ fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	}
 }
 
+/* The first snapshot that completes is taken, even from a donor that was given up. */
+static void
+donor_switch(struct core *core, uint64_t now_ns)
+{
+	struct fetch *fetch = &core->fetch;
+	const struct voter *donor = voters_find(&core->view.electorate.set[NEW], fetch->donor);
+	const bool donor_is_busy = donor != NULL
+	    && (donor->health & (HEALTH_CLAIMS | HEALTH_OFFERS)) == HEALTH_CLAIMS;
+	const bool draft_grows = draft_length(fetch) > 0
+	    && now_ns < fetch->progress_ns + DRAFT_REST_NS;
+	const bool is_under_way = fetch->snapshot.data != NULL || draft_grows;
+	const struct voter *offerer = health_offerer(core, now_ns);
+
+	if (!donor_is_busy || is_under_way || offerer == NULL)
+		return;
+	snapshot_drop(core, &fetch->draft);
+	fetch->donor = offerer->id;
+	fetch->donor_failed = false;
+	fetch->heard_ns = fetch->progress_ns = now_ns;
+	fetch->ask_ns = fetch->refused_ns = fetch->refuser_nodeid = 0;
+}
+
 /* A donor that is silent, or whose program makes no snapshot, is replaced in a new round. */
 uint64_t
 fetch_tick(struct core *core, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
-	const bool late = now_ns >= fetch->progress_ns
-	    + (SNAPSHOT_PATIENCE_NS << least(fetch->attempt, 8));
+	const uint64_t doublings = least(fetch->attempt, PATIENCE_DOUBLINGS_MAX);
+	bool late;
 
 	if (!core->view.active || core->view.synced)
 		return NEVER;
+	donor_switch(core, now_ns);
+	late = now_ns >= fetch->progress_ns + (SNAPSHOT_PATIENCE_NS << doublings);
 	if (late || (fetch->refused_ns != 0 && now_ns >= fetch->refused_ns)) {
 		fetch->attempt += late;
 		fetch->turn++;

@@ -11,6 +11,8 @@
 #define PROGRAM_HANG_NS	(10 * SEC_NS)
 #define PROBE_NS	(3 * SEC_NS)	/* between two wake-ups of a leader's program */
 #define PROBE_LEASES	2
+#define DISPATCH_NS	(2 * SEC_NS)	/* so long may a snapshot or restore await the program */
+#define SWITCH_NS_MAX	SEC_NS		/* for an asker to turn to another donor */
 
 static uint64_t
 claims_find(const struct core *core)
@@ -22,16 +24,22 @@ claims_find(const struct core *core)
 	    ? HEALTH_CLAIMS : 0;
 }
 
-uint64_t
-health_flags(const struct core *core)
-{
-	return core->health.hangs | claims_find(core) | (core->failed != 0 ? HEALTH_FAILED : 0);
-}
-
 static bool
 has_lasted(const struct health *health, uint64_t begin_ns, uint64_t limit_ns)
 {
 	return begin_ns != 0 && health->look_ns >= most(begin_ns, health->awake_ns) + limit_ns;
+}
+
+uint64_t
+health_flags(const struct core *core)
+{
+	const struct health *health = &core->health;
+	const bool offers = core->offer.state == OFFER_MADE && !core->offer.snapshot.failed
+	    && core->failed == 0;
+
+	return health->hangs | claims_find(core) | (core->failed != 0 ? HEALTH_FAILED : 0)
+	    | (offers ? HEALTH_OFFERS : 0)
+	    | (has_lasted(health, health->due_ns, DISPATCH_NS) ? HEALTH_NO_DISPATCH : 0);
 }
 
 /* A program that returns after the timeout may just dispatch rarely, and could then never use the
@@ -42,6 +50,7 @@ health_dispatched(struct core *core)
 	struct health *health = &core->health;
 	const uint64_t took_ns = health->look_ns - health->probe_ns;
 
+	health->due_ns = 0;
 	if (health->probe_ns == 0)
 		return;
 	if (health->unresponsive)
@@ -67,6 +76,20 @@ program_probe(struct core *core, uint64_t now_ns)
 	health->unresponsive = has_lasted(health, health->probe_ns, limit_ns);
 }
 
+/* A restore may first wait for the store, and both wait for a callback that is known to run. */
+static void
+dispatch_watch(struct core *core, uint64_t now_ns)
+{
+	const bool is_wanted = core->restoring == RESTORE_DUE || core->offer.state == OFFER_WANTED;
+	const bool is_busy = core->applying > 0 || core->offer.in_callback
+	    || core->restoring == RESTORE_RUNS || core->check.state == CHECK_MAKING;
+
+	if (!is_wanted || is_busy || core->disk.snapshot_due)
+		core->health.due_ns = 0;
+	else if (core->health.due_ns == 0)
+		core->health.due_ns = now_ns;
+}
+
 /* A pause of the whole process is no fault of the disk or of a callback. */
 uint64_t
 health_tick(struct core *core, uint64_t now_ns)
@@ -79,23 +102,27 @@ health_tick(struct core *core, uint64_t now_ns)
 	health->hangs = has_lasted(health, core->disk.write_ns, DISK_HANG_NS) ? HEALTH_DISK_HANGS
 	    : 0;
 	program_probe(core, now_ns);
+	dispatch_watch(core, now_ns);
 	if (health->unresponsive || has_lasted(health, core->lease.busy_ns, PROGRAM_HANG_NS))
 		health->hangs |= HEALTH_PROGRAM_HANGS;
 	/* After a skip or a restore, the store writes nothing until it has a snapshot. */
 	if (core->disk.replaced && (core->offer.has_failed || health->hangs != 0))
 		health->hangs |= HEALTH_NO_SYNC;
-	if (core->disk.write_ns == 0 && core->lease.busy_ns == 0 && health->probe_ns == 0)
+	if (core->disk.write_ns == 0 && core->lease.busy_ns == 0 && health->probe_ns == 0
+	    && health->due_ns == 0)
 		return NEVER;
 	return now_ns + LOOK_NS;
 }
 
 void
-health_deliver(struct core *core, uint64_t sender, uint64_t flags)
+health_deliver(struct core *core, uint64_t sender, uint64_t flags, uint64_t now_ns)
 {
 	struct voter *voter = voters_find(&core->view.electorate.set[NEW], sender);
 
 	if (voter == NULL)
 		return;
+	if (sender != core->settings.id && (flags & ~voter->health & HEALTH_OFFERS) != 0)
+		core->health.offered_ns = now_ns;
 	voter->health = flags;
 	if ((flags & HEALTH_CLAIMS) == 0)
 		voter->claim = 0;
@@ -113,7 +140,8 @@ health_begin(struct core *core, uint64_t now_ns)
 	    ? now_ns + core->lease.length_ns : 0;
 	core->health.told = own != NULL ? own->annex.health : 0;
 	for (uint32_t i = 0; i < core->round.hello_count; i++)
-		health_deliver(core, core->round.hello[i]->id, core->round.hello[i]->annex.health);
+		health_deliver(core, core->round.hello[i]->id, core->round.hello[i]->annex.health,
+		    now_ns);
 }
 
 uint8_t *
@@ -146,6 +174,28 @@ health_find(const struct core *core, uint64_t flags)
 		if ((voters->voter[i].health & flags) != 0)
 			return &voters->voter[i];
 	return NULL;
+}
+
+const struct voter *
+health_offerer(const struct core *core, uint64_t now_ns)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+
+	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++) {
+		const bool has_log = v->seen[SEEN_ACK] != 0 && v->id != core->settings.id;
+
+		if ((v->health & HEALTH_OFFERS) != 0 && has_log && voter_is_heard(core, v, now_ns))
+			return v;
+	}
+	return NULL;
+}
+
+bool
+health_askers_may_switch(const struct core *core, uint64_t now_ns)
+{
+	const uint64_t switch_ns = least(core->lease.length_ns, SWITCH_NS_MAX);
+
+	return now_ns < core->health.offered_ns + switch_ns && health_offerer(core, now_ns) != NULL;
 }
 
 const struct voter *

@@ -74,10 +74,14 @@ annex_read(struct hello *hello, struct reader *body)
 uint8_t *
 preface_note_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 {
+	static const struct wire_suspect no_skip;
+	const struct wire_former former = promises_former(&core->lease, now_ns);
+	const bool has_skip = core->recorded_is_committed && suspect_waits(core);
+
 	at = annex_write(core, preface_write(core, at), now_ns);
-	if (core->recorded_is_committed && suspect_waits(core))
-		at = wire_put(at, &core->recorded, sizeof core->recorded);
-	return at;
+	if (has_skip || former.id != 0)
+		at = wire_put(at, has_skip ? &core->recorded : &no_skip, sizeof no_skip);
+	return former.id != 0 ? wire_put(at, &former, sizeof former) : at;
 }
 
 bool
@@ -86,7 +90,8 @@ preface_note_read(struct hello *hello, struct reader body)
 	if (!preface_read(hello, &body) || !annex_read(hello, &body))
 		return false;
 	(void) wire_get(&body, &hello->recorded, sizeof hello->recorded);
-	return true;
+	(void) wire_get(&body, &hello->former, sizeof hello->former);
+	return most(hello->former.left_ns, hello->former.unnamed_ns) <= LEASE_MS_MAX * MS_NS;
 }
 
 void
@@ -101,7 +106,7 @@ hello_own(const struct core *core, struct hello *hello)
 
 /* Without HELLO_WHOLE from a replica that misses a state, older ones begin no empty history. */
 static uint64_t
-hello_flags(const struct core *core, uint64_t now_ns)
+hello_flags(const struct core *core)
 {
 	const bool damaged = core->disk.damaged && core->origin == 0;
 	const bool may_be_lost = core->witness || (core->unsure && core->overflows);
@@ -126,7 +131,6 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	    | (core->close.state != CLOSE_NONE ? HELLO_CLOSING : 0u)
 	    | (close_is_leaving(core) ? HELLO_LEAVING : 0u)
 	    | (lease_is_declined(core) ? HELLO_DECLINES : 0u)
-	    | (core->lease.given_ns <= now_ns ? HELLO_RELEASES : 0u)
 	    | (is_restoring ? HELLO_RESTORING : 0u)
 	    | (state_is_replaced(core) ? HELLO_OUTDATED | HELLO_RESTORING : 0u)
 	    | (core->failed != 0 ? HELLO_FAILED : 0u)
@@ -136,17 +140,17 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	    | (core->backup.data != NULL ? HELLO_REPLACES : 0u);
 }
 
-uint8_t *
-hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
+static uint8_t *
+hello_put(const struct core *core, uint8_t *at, struct promises promises, uint64_t flags)
 {
 	const struct voters *set = core->electorate.set;
 	const struct wire_hello says = {
 		.origin = core->origin, .log_term = core->log_term, .length = core->log.end,
 		.count = core->count,
-		.flags = hello_flags(core, now_ns),
-		.holder = core->lease.holder,
-		.holder_ns = most(core->lease.holder_ns, now_ns) - now_ns,
-		.others_ns = most(core->lease.others_ns, now_ns) - now_ns,
+		.flags = hello_flags(core) | flags,
+		.holder = promises.holder,
+		.holder_ns = promises.holder_ns,
+		.others_ns = promises.others_ns,
 		.size = { set[NEW].size, set[OLD].size },
 		.voter_count = { set[NEW].count, set[OLD].count },
 	};
@@ -166,6 +170,22 @@ hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 		}
 	}
 	return at;
+}
+
+uint8_t *
+hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
+{
+	const bool releases = core->lease.given_ns <= now_ns && !core->disk.may_have_led;
+
+	return hello_put(core, at, promises_left(&core->lease, now_ns),
+	    releases ? HELLO_RELEASES : 0u);
+}
+
+uint8_t *
+hello_store(const struct core *core, uint8_t *at)
+{
+	return hello_put(core, at, core->disk.bounds,
+	    HELLO_BOUNDS | (lease_has_ended(core) ? HELLO_RELEASES : 0u));
 }
 
 bool

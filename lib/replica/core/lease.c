@@ -3,7 +3,7 @@
  *
  * The leader.  It sends beats with the time of its own clock.  Who sees a beat promises to let no
  * other replica lead for the length of the lease, and echoes the time.  So the leader may lead for
- * that length from the time that a majority has echoed.  Rounds hand the promises on.
+ * that length from the time that a majority has echoed.  promises.c hands them on.
  */
 #include "lib/replica/core/parts.h"
 #include "lib/replica/core/suspect.h"
@@ -20,11 +20,16 @@ is_ineligible(const struct core *core)
 	    || core->failed != 0 || core->backlog.declines || suspect_waits(core);
 }
 
-/* A round that chose another leader before the release would make that wait for the whole lease. */
+/* A round that chose another leader before the release would make that wait for the whole lease.
+ * In a new history all replicas restore, so none of them would be a better leader. */
 bool
 lease_is_declined(const struct core *core)
 {
-	return !core->lease.awaits_notice && (is_ineligible(core) || core->health.unresponsive);
+	const bool restores = core->restoring != RESTORE_NONE && !core->electorate.founding;
+
+	if (core->lease.awaits_notice)
+		return false;
+	return is_ineligible(core) || core->health.unresponsive || restores;
 }
 
 static bool
@@ -38,20 +43,31 @@ may_lead(const struct core *core)
 
 /* Only a program that steps down gives up the deadlines that it has read. */
 static void
-lease_release(struct lease *lease)
+lease_release(struct core *core)
 {
+	struct lease *lease = &core->lease;
+
 	if (!lease->awaits_notice)
 		return;
 	assert(lease->until_ns == 0);
 	lease->awaits_notice = false;
 	lease->given_ns = 0;
+	if (lease_has_ended(core))
+		core->disk.serial++;
+}
+
+bool
+lease_has_ended(const struct core *core)
+{
+	return core->close.state != CLOSE_NONE && core->lease.given_ns == 0 && !core->stopped
+	    && !core->disk.may_have_led;
 }
 
 void
 core_notice_waive(struct core *core)
 {
 	core->lease.notice = NOTICE_NONE;
-	lease_release(&core->lease);
+	lease_release(core);
 }
 
 void
@@ -77,7 +93,7 @@ core_resign(struct core *core)
 	lease->until_ns = lease->ask_ns = 0;
 	lease->awaits_notice = true;
 	if (lease->notice == NOTICE_NONE)
-		lease_release(lease);
+		lease_release(core);
 }
 
 /* A leader that opens a round is alive.  Its answer may have a release, which no later round could
@@ -93,20 +109,6 @@ lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns)
 	if (leader == NULL || leader->nodeid != nodeid)
 		return 0;
 	return least(lease->holder_ns, now_ns + least(lease->length_ns / BEATS_PER_LEASE, SEC_NS));
-}
-
-static void
-lease_inherit(struct core *core, uint64_t holder, uint64_t until_ns)
-{
-	const struct hello *hello = round_hello(&core->round, holder);
-	struct lease *lease = &core->lease;
-
-	if (hello != NULL && hello_has(hello, HELLO_RELEASES))
-		return;
-	if (holder == lease->holder)
-		lease->holder_ns = most(lease->holder_ns, until_ns);
-	else
-		lease->others_ns = most(lease->others_ns, until_ns);
 }
 
 static bool
@@ -134,27 +136,24 @@ leader_choose(const struct round *round, const struct verdict *verdict)
 }
 
 void
-lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
+lease_begin(struct core *core, const struct verdict *verdict, const struct hello *own,
+    uint64_t now_ns)
 {
 	const struct round *round = &core->round;
 	struct lease *lease = &core->lease;
-	const struct lease last = *lease;
+	const uint64_t last_holder = lease->holder;
 	const struct hello *leader = leader_choose(round, verdict);
 
 	lease->vacant = leader == NULL;
 	lease->holder = lease->vacant ? verdict->source->id : leader->id;
+	lease->is_idle = lease->vacant && hello_has(verdict->source, HELLO_CLOSING)
+	    && hello_has(verdict->source, HELLO_RELEASES);
 	lease->resigns &= lease->holder == core->settings.id
 	    && (core->view.said & HELLO_DECLINES) == 0;
-	lease->holder_ns = lease->echo = lease->beat_ns = 0;
+	lease->echo = lease->beat_ns = 0;
 	lease->silent_ns = now_ns + lease->length_ns;
-	lease_inherit(core, last.holder, last.holder_ns);
-	for (uint32_t i = 0; i < round->hello_count; i++) {
-		const struct wire_hello *says = &round->hello[i]->says;
-
-		lease_inherit(core, says->holder, now_ns + says->holder_ns);
-		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);
-	}
-	if (lease->holder != last.holder)
+	promises_inherit(core, verdict, own, last_holder, now_ns);
+	if (lease->holder != last_holder)
 		lease->leader_nodeid = 0;
 	if (lease->holder != core->settings.id)
 		lease->until_ns = 0;
@@ -171,7 +170,8 @@ lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid, const struct 
 		return;
 	lease->length_ns = beat->lease_ns;
 	lease->silent_ns = now_ns + beat->lease_ns;
-	lease->holder_ns = most(lease->holder_ns, lease->silent_ns);
+	if (!lease->is_idle)
+		lease->holder_ns = most(lease->holder_ns, lease->silent_ns);
 	lease->echo = beat->time_ns;
 	lease->leader_nodeid = beat->term != 0 ? nodeid : 0;
 	lease->term = most(lease->term, beat->term);
@@ -208,7 +208,7 @@ lease_renew(struct core *core, uint64_t now_ns)
 	    || !may_lead(core) || core->backlog.yields)
 		return;
 	if (lease->until_ns <= now_ns) {
-		if (now_ns < lease->others_ns || core->restoring != RESTORE_NONE
+		if (now_ns < promises_end_ns(lease) || core->restoring != RESTORE_NONE
 		    || core->applied < core->view.start + core->applying)
 			return;
 		lease->term = core->round.term;
@@ -271,7 +271,7 @@ beats_tick(struct core *core, uint64_t now_ns)
 	if (lease->holder == core->settings.id) {
 		lease_renew(core, now_ns);
 		return least(lease->beat_ns > now_ns ? lease->beat_ns : beat_next_ns(core, now_ns),
-		    lease->others_ns > now_ns ? lease->others_ns : NEVER);
+		    promises_end_ns(lease) > now_ns ? promises_end_ns(lease) : NEVER);
 	}
 	if (now_ns >= lease->silent_ns) {
 		core->round_due = true;

@@ -58,6 +58,16 @@ core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_
 		core_renew(core, new_id);
 }
 
+/* Until its first snapshot is made, a first start has no state that could be lost. */
+bool
+core_mark_is_due(const struct core *core)
+{
+	const bool is_first_start = core->start != REPLICA_START_OPERATOR && !core->is_rival;
+	const bool lacks_first_state = is_first_start && core->restoring == RESTORE_OWN;
+
+	return core->unmarked && core->origin != 0 && !lacks_first_state;
+}
+
 void
 core_marked(struct core *core)
 {

@@ -217,7 +217,8 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 	else if (reloads && offer->overdue)
 		offer->state = OFFER_WANTED;
 	else if (reloads)
-		core_stop(core, "The callback snapshot has failed.");
+		core_stop(core, "The callback snapshot has failed. The first start needs it, "
+		    "so fix the program and start it again.");
 	offer->overdue_count += offer->overdue;
 	offer->outdated = offer->overdue = false;
 }
@@ -228,7 +229,7 @@ offer_tick(struct core *core, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
 	const uint64_t limit_ns = offer->begun_ns
-	    + (SNAPSHOT_PATIENCE_NS << least(offer->overdue_count, 8));
+	    + (SNAPSHOT_PATIENCE_NS << least(offer->overdue_count, PATIENCE_DOUBLINGS_MAX));
 
 	if (offer->state == OFFER_MAKING) {
 		offer->overdue = now_ns >= limit_ns;
@@ -378,7 +379,8 @@ want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint
 		asker->answer = ANSWER_SENT;
 		return transfer_put(at, want);
 	}
-	if (offer->state == OFFER_NONE && health_has_turn(core, false, now_ns))
+	if (offer->state == OFFER_NONE && !health_askers_may_switch(core, now_ns)
+	    && health_has_turn(core, false, now_ns))
 		offer->state = OFFER_WANTED;
 	offer->awaits_turn = offer->state == OFFER_NONE;
 	return NULL;

@@ -98,12 +98,13 @@ bool preface_read(struct hello *hello, struct reader *body);
 uint8_t *annex_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 /* Older replicas write none, so `body` may be empty. */
 bool annex_read(struct hello *hello, struct reader *body);
-/* The message before a HELLO: the preface, the annex, and a recorded skip if there is one. */
+/* The message before a HELLO: the preface and annex, and any recorded skip or former holder. */
 uint8_t *preface_note_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 bool preface_note_read(struct hello *hello, struct reader body);
 /* What a HELLO of this replica would say of its log. */
 void hello_own(const struct core *core, struct hello *hello);
 uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
+uint8_t *hello_store(const struct core *core, uint8_t *at);
 bool hello_read(struct hello *hello, struct reader body);
 
 /* A lineage without runs gets one of unknown views up to `term`. */
@@ -188,12 +189,16 @@ uint8_t *check_output(struct core *core, struct wire_head *head, uint8_t *at, ui
 
 uint64_t health_flags(const struct core *core);
 void health_begin(struct core *core, uint64_t now_ns);
-void health_deliver(struct core *core, uint64_t sender, uint64_t flags);
+void health_deliver(struct core *core, uint64_t sender, uint64_t flags, uint64_t now_ns);
 void health_dispatched(struct core *core);
 uint64_t health_tick(struct core *core, uint64_t now_ns);
 uint8_t *health_output(struct core *core, struct wire_head *head, uint8_t *at);
 /* A voter with one of the flags, or NULL. */
 const struct voter *health_find(const struct core *core, uint64_t flags);
+/* Another voter that has the log of the view and a complete snapshot, or NULL. */
+const struct voter *health_offerer(const struct core *core, uint64_t now_ns);
+/* That snapshot is new, so the askers of this replica may be about to take it instead. */
+bool health_askers_may_switch(const struct core *core, uint64_t now_ns);
 /* A voter that cannot sync, if the others are no majority; otherwise NULL. */
 const struct voter *health_blocker(const struct core *core, uint64_t now_ns);
 /* For a snapshot that the caller has claimed.  One that `can_wait` lets the others go first. */
@@ -211,13 +216,26 @@ void backlog_snapshot_note(struct core *core, size_t bytes, uint64_t took_ns);
 /* A start from the stored snapshot, which has this index, would take too long. */
 bool backlog_replay_is_long(struct core *core, uint64_t snapshot_index);
 
+/* The holder may lead from this time on. */
+uint64_t promises_end_ns(const struct lease *lease);
+struct promises promises_left(const struct lease *lease, uint64_t now_ns);
+struct wire_former promises_former(const struct lease *lease, uint64_t now_ns);
+/* When the replica joins the group, the promises from its directory begin to run. */
+void promises_resume(struct core *core, uint64_t now_ns);
+/* At the end of a round, after the choice of the holder.  `own` describes this replica. */
+void promises_inherit(struct core *core, const struct verdict *verdict, const struct hello *own,
+    uint64_t last_holder, uint64_t now_ns);
+
+/* The program has stopped leading for good, and knows it. */
+bool lease_has_ended(const struct core *core);
 bool lease_is_declined(const struct core *core);
 /* At the start and the end of JOB_CHANGED. */
 void lease_notice_begin(struct core *core);
 void lease_notice_end(struct core *core);
 /* Until when a round that this node opens now should wait for the leader; 0: it should not. */
 uint64_t lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns);
-void lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
+void lease_begin(struct core *core, const struct verdict *verdict, const struct hello *own,
+    uint64_t now_ns);
 void lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid,
     const struct wire_beat *beat, uint64_t now_ns);
 uint64_t lease_tick(struct core *core, uint64_t now_ns);

@@ -24,26 +24,40 @@ struct why {
 	bool alarms;			/* the log gets it */
 };
 
-struct missing {
+struct node_list {
 	uint32_t count;
 	uint64_t nodeid[REPLICA_COUNT_MAX];
+};
+
+struct missing {			/* the nodes of the voters that have not answered */
+	struct node_list absent;
+	struct node_list empty;		/* only replicas without a state run there now */
 	bool has_other_directory;	/* than the replica that runs on its node */
 	bool on_disk;			/* one of them can return after its end */
 };
 
 static void
-missing_add(struct missing *missing, uint64_t nodeid)
+node_add(struct node_list *list, uint64_t nodeid)
 {
 	uint32_t i = 0;
 
-	while (i < missing->count && missing->nodeid[i] < nodeid)
+	while (i < list->count && list->nodeid[i] < nodeid)
 		i++;
-	if (missing->count == REPLICA_COUNT_MAX
-	    || (i < missing->count && missing->nodeid[i] == nodeid))
+	if (list->count == REPLICA_COUNT_MAX
+	    || (i < list->count && list->nodeid[i] == nodeid))
 		return;
-	memmove(missing->nodeid + i + 1, missing->nodeid + i,
-	    (missing->count++ - i) * sizeof nodeid);
-	missing->nodeid[i] = nodeid;
+	memmove(list->nodeid + i + 1, list->nodeid + i,
+	    (list->count++ - i) * sizeof nodeid);
+	list->nodeid[i] = nodeid;
+}
+
+static bool
+node_has_state(const struct round *round, uint64_t nodeid)
+{
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (round->hello[i]->nodeid == nodeid && round->hello[i]->says.origin != 0)
+			return true;
+	return false;
 }
 
 static bool
@@ -74,7 +88,11 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
 		if (round_hello(round, v->id) == NULL
 		    && !(elected && node_has_answered(round, v->nodeid))) {
-			missing_add(missing, v->nodeid & ~VOTER_MASKED);
+			const uint64_t nodeid = v->nodeid & ~VOTER_MASKED;
+			const bool is_empty = node_has_answered(round, nodeid)
+			    && !node_has_state(round, nodeid);
+
+			node_add(is_empty ? &missing->empty : &missing->absent, nodeid);
 			missing->has_other_directory |= (v->traits & TRAIT_DISK) != 0
 			    && node_has_answered(round, v->nodeid);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
@@ -84,18 +102,18 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 }
 
 static void
-missing_print(char text[NODES_TEXT_BYTES], const char *title, const struct missing *missing)
+nodes_print(char text[NODES_TEXT_BYTES], const char *title, const struct node_list *list)
 {
 	size_t len = (size_t) snprintf(text, NODES_TEXT_BYTES, " %s: node%s", title,
-	    missing->count > 1 ? "s" : "");
+	    list->count > 1 ? "s" : "");
 	uint32_t i = 0;
 
-	for (; i < missing->count && len + NODE_TEXT_BYTES <= NODES_TEXT_BYTES; i++)
+	for (; i < list->count && len + NODE_TEXT_BYTES <= NODES_TEXT_BYTES; i++)
 		len += (size_t) snprintf(text + len, NODES_TEXT_BYTES - len, "%s %u",
-		    i > 0 ? "," : "", (unsigned int) missing->nodeid[i]);
+		    i > 0 ? "," : "", (unsigned int) list->nodeid[i]);
 	(void) snprintf(text + len, NODES_TEXT_BYTES - len, "%s.",
-	    i < missing->count ? " and more" : "");
-	if (missing->count == 0)
+	    i < list->count ? " and more" : "");
+	if (list->count == 0)
 		text[0] = '\0';
 }
 
@@ -113,7 +131,7 @@ static const char *
 remedy_find(const struct core *core, const struct verdict *verdict, const struct missing *missing)
 {
 	if (verdict->source != NULL)
-		return missing->count > 0 || core->member_count < core->count
+		return missing->absent.count > 0 || core->member_count < core->count
 		    ? " Start the other replicas, or bring their nodes back." : "";
 	if (verdict->lacks == LACKS_DIRECTORY)
 		return " Start the others, or use corosync-replicatool salvage or restore.";
@@ -126,6 +144,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
 		return "";
+	if (!core->whole && missing->empty.count > 0)
+		return " Bring the missing ones back. If they are lost, use "
+		    "corosync-replicatool restart.";
 	if (!core->whole)
 		return " Nodes are out of reach. Bring them back, or remove them from the cluster.";
 	if (round_count(&core->round, HELLO_DAMAGED) > 0)
@@ -145,12 +166,12 @@ static void
 flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round *round,
     uint64_t flag)
 {
-	struct missing flagged = { 0 };
+	struct node_list flagged = { 0 };
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_has(round->hello[i], flag))
-			missing_add(&flagged, round->hello[i]->nodeid);
-	missing_print(text, title, &flagged);
+			node_add(&flagged, round->hello[i]->nodeid);
+	nodes_print(text, title, &flagged);
 }
 
 static void
@@ -217,24 +238,31 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 		    "outdated.",
 	};
 	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
-	struct missing missing = { 0 };
+	struct missing missing = { .absent.count = 0 };
 	const bool lacks_replicas = verdict->lacks == LACKS_EACH_NODE
 	    || verdict->lacks == LACKS_REPLICAS;
-	char nodes[NODES_TEXT_BYTES];
+	char nodes[NODES_TEXT_BYTES], empty[NODES_TEXT_BYTES];
+	const char *cause = texts[verdict->lacks], *remedy;
+	int len;
 
 	for (int set = NEW; set <= OLD && best != NULL; set++)
 		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != NULL);
 	if (verdict->lacks != LACKS_VOTERS && core->count >= core->node_count)
 		for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
 			if (!node_has_answered(&core->round, core->nodes[i]))
-				missing_add(&missing, core->nodes[i]);
-	missing_print(nodes, "Missing", &missing);
-	if (lacks_replicas && volumes_are_awaited(core))
+				node_add(&missing.absent, core->nodes[i]);
+	nodes_print(nodes, "Missing", &missing.absent);
+	nodes_print(empty, "Empty", &missing.empty);
+	if (lacks_replicas && volumes_are_awaited(core)) {
 		(void) snprintf(text, REASON_BYTES, "No replica here has the earlier state.%s "
 		    "Start the others, and check that the volumes are mounted.", nodes);
-	else
-		(void) snprintf(text, REASON_BYTES, "%s%s%s", texts[verdict->lacks], nodes,
-		    remedy_find(core, verdict, &missing));
+		return;
+	}
+	remedy = remedy_find(core, verdict, &missing);
+	len = snprintf(text, REASON_BYTES, "%s%s%s%s", cause, nodes, empty, remedy);
+	/* Long node ids must not displace the remedy. */
+	if (len >= (int) REASON_BYTES)
+		(void) snprintf(text, REASON_BYTES, "%s%s%s", cause, nodes, remedy);
 }
 
 /* Prepares the reason for a wait after this round. */
@@ -331,8 +359,17 @@ fetch_explain(const struct core *core)
 	const bool fetches = core->view.active && !core->view.synced;
 	/* A snapshot from a directory has no serial. */
 	const bool loads = core->restoring >= RESTORE_DUE && core->restore.serial == 0;
+	const struct voter *idle = health_find(core, HEALTH_NO_DISPATCH);
 
-	if (!fetches && loads) {
+	if ((health_flags(core) & HEALTH_NO_DISPATCH) != 0) {
+		why.text = "The program of this replica does not dispatch. The replica needs its "
+		    "callback snapshot or restore, which replica_dispatch() runs.";
+		why.alarms = true;
+	} else if (fetches && idle != NULL && idle->id == core->fetch.donor) {
+		why.text = "The replica waits for the state, because the program on node # does "
+		    "not dispatch.";
+		why.number = idle->nodeid;
+	} else if (!fetches && loads) {
 		why.text = "The replica restores the snapshot of its directory.";
 	} else if (!fetches && core->restoring == RESTORE_NONE && core->applied < core->commit) {
 		why.text = "The replica replays the commands of its log.";

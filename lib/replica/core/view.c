@@ -223,7 +223,8 @@ history_enter(struct core *core, const struct verdict *verdict)
 	    : REPLICA_START_FIRST;
 	core->restart_ignored = core->disk.is_stand_in = false;
 	if (core->start == REPLICA_START_LOST)
-		core_note(core, "An earlier state is LOST, and the replicas begin empty.");
+		core_note(core, "An earlier state is LOST, and the replicas begin empty. With the "
+		    "option wait_if_lost they would have waited for it.");
 	else if (core->start == REPLICA_START_OPERATOR && !verdict->replaces)
 		core_note(core, "A restart goes on from position %" PRIu64 " of node %" PRIu64 ". "
 		    "Commands that only absent replicas have are dropped.", core->view.start,
@@ -339,7 +340,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	core->close.heard_ns = now_ns;
 	view->active = true;
 	status_explain(core, verdict);
-	lease_begin(core, verdict, now_ns);
+	lease_begin(core, verdict, &own, now_ns);
 	if (synced)
 		view_adopt(core);
 	else

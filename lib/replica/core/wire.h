@@ -70,6 +70,7 @@ enum {
 	HELLO_UNCONFIRMED = 1 << 23,	/* its state is a copy that no check has confirmed */
 	HELLO_UNDECIDED = 1 << 24,	/* see check.c; it is read only from a directory */
 	HELLO_OUTDATED = 1 << 25,	/* a restart or restore has replaced its state */
+	HELLO_BOUNDS = 1 << 26,		/* in a directory: its promises and HELLO_RELEASES count */
 };
 
 enum {
@@ -78,6 +79,8 @@ enum {
 	HEALTH_FAILED = 8,		/* its program has failed on a command */
 	HEALTH_CLAIMS = 16,		/* it wants the turn for a snapshot, or has it */
 	HEALTH_HAS_TURN = 32,
+	HEALTH_OFFERS = 64,		/* it has a complete snapshot for any asker */
+	HEALTH_NO_DISPATCH = 128,	/* its program does not begin a snapshot or restore */
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */
@@ -113,6 +116,12 @@ struct wire_run {			/* the view `id` has appended these entries; 0: unknown */
 /* Names a command.  It follows the runs while the sender waits for the skip of that command. */
 struct wire_suspect {
 	uint64_t origin, position, sum;
+};
+
+/* Divides `others_ns` of the HELLO into a promise to an earlier holder, and the rest.  It follows a
+ * wire_suspect, which may be all 0. */
+struct wire_former {
+	uint64_t id, left_ns, unnamed_ns;
 };
 
 /* In NOTE_PROGRESS, `check` counts the commands since the last one, and `value` is 1 + the

@@ -45,6 +45,17 @@ file_find(struct directory *directory, const char *name)
 }
 
 static int
+file_open(struct directory *directory, const char *name, int flags)
+{
+	const int fd = outcome(descriptor_lift(openat(directory->fd, name, flags | O_CLOEXEC,
+	    0600)));
+
+	if (fd == -EACCES)
+		directory->denied = name;
+	return fd;
+}
+
+static int
 file_fd(struct directory *directory, const char *name, int flags)
 {
 	struct open_file *file = file_find(directory, name);
@@ -54,8 +65,7 @@ file_fd(struct directory *directory, const char *name, int flags)
 	file = file_find(directory, NULL);
 	if (file == NULL)
 		return -EMFILE;
-	file->fd = outcome(descriptor_lift(openat(directory->fd, name,
-	    directory->mode | O_CLOEXEC | flags, 0600)));
+	file->fd = file_open(directory, name, directory->mode | flags);
 	file->name = file->fd >= 0 ? name : NULL;
 	return file->fd;
 }
@@ -263,12 +273,11 @@ lock_keep(struct directory *directory, int fd)
 static int
 lock_take(struct directory *directory)
 {
-	const int fd = descriptor_lift(openat(directory->fd, DIRECTORY_LOCK_FILE,
-	    O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+	const int fd = file_open(directory, DIRECTORY_LOCK_FILE, O_RDWR | O_CREAT);
 	int error;
 
 	if (fd < 0)
-		return -errno;
+		return fd;
 	if ((error = lock_wait(fd)) == 0)
 		error = lock_keep(directory, fd);
 	(void) close(fd);

@@ -21,6 +21,7 @@ struct directory {
 	void *lock;			/* the file that older replicas lock */
 	struct stat lock_status, root_status;
 	uint64_t birth;			/* differs in a copy; 0: the file system does not tell */
+	const char *denied;		/* the last file that it may not open; NULL: none */
 	struct open_file {
 		const char *name;	/* a static text; NULL: the place is free */
 		int fd;

@@ -11,6 +11,7 @@
 
 #define JOBS_MAX		4096		/* in one turn of a dispatch */
 #define TURN_NS			(10 * MS_NS)	/* then no further callback begins in it */
+#define LOG_WAIT_NS		(100 * MS_NS)	/* the daemon may be frozen */
 #define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
 
 static bool
@@ -142,6 +143,21 @@ batch_abandon(void *object)
 	shell_unlock(replica);
 }
 
+/* Many programs exit when they hear of a stop.  The thread of the library first gets a moment to
+ * write the reason to the daemon's log. */
+static void
+stop_log_await(struct replica *replica)
+{
+	const bool has_stopped = replica->core.stopped && !replica->core.holds;
+
+	if (!has_stopped || !replica->thread_runs)
+		return;
+	if (replica->log_deadline_ns == 0)
+		replica->log_deadline_ns = shell_now_ns(replica) + LOG_WAIT_NS;
+	while (replica->thread_runs && shell_now_ns(replica) < replica->log_deadline_ns)
+		shell_wait(replica, &replica->ended, LOG_WAIT_NS / 10);
+}
+
 /* Commands that the callbacks submit are sent together, at least once a millisecond. */
 int
 jobs_run(struct replica *replica, bool once)
@@ -159,6 +175,7 @@ jobs_run(struct replica *replica, bool once)
 	do {
 		const uint64_t begin_ns = now_ns;
 
+		stop_log_await(replica);
 		if (!batch_is_open(replica) && !replica->mute)
 			batch_take(replica, once ? 1 : replica->batch_count, now_ns);
 		if (!batch_is_open(replica))

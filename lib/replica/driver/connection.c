@@ -315,7 +315,7 @@ static bool
 keys_serve(struct replica *replica, struct joining *joining)
 {
 	const uint32_t history = replica->core.node_history;
-	bool marks = mark_is_due(&replica->core);
+	bool marks = core_mark_is_due(&replica->core);
 	cs_error_t error;
 
 	shell_notes_write(replica, joining->cmap);
@@ -368,7 +368,7 @@ connection_serve(struct replica *replica)
 		while (events_take(replica, joining.fds[FD_QUORUM].revents)
 		    && keys_serve(replica, &joining) && replica_goes_on(replica))
 			events_wait(replica, joining.fds,
-			    mark_is_due(&replica->core) ? MARK_LOOK_NS : WAIT_NS_MAX);
+			    core_mark_is_due(&replica->core) ? MARK_LOOK_NS : WAIT_NS_MAX);
 	}
 	replica->connected = false;
 	replica->out_len = 0;

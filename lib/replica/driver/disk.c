@@ -29,14 +29,19 @@ error_explain(int error)
 static void
 disk_fail(struct replica *replica, int error)
 {
-	const char *path = replica->directory;
+	const char *path = replica->directory, *file = replica->disk.directory.denied;
+	char advice[REASON_BYTES] = "";
 
 	while (strnlen(path, PATH_SHOWN_MAX + 1) > PATH_SHOWN_MAX || (*path & 0xc0) == 0x80)
 		path++;
 	if (replica->core.stopped)
 		return;
-	core_stop(&replica->core, "The directory %s%s cannot be used: %s.",
-	    path != replica->directory ? "..." : "", path, error_explain(error));
+	if (error == -EACCES)
+		(void) snprintf(advice, sizeof advice, " User %u must own %s%s.",
+		    (unsigned int) geteuid(), file != NULL ? "it and " : "it and its files",
+		    file != NULL ? file : "");
+	core_stop(&replica->core, "The directory %s%s cannot be used: %s.%s",
+	    path != replica->directory ? "..." : "", path, error_explain(error), advice);
 	replica->core.status.cause = REPLICA_CAUSE_DISK;
 }
 

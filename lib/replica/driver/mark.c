@@ -48,12 +48,6 @@ mark_report(const struct node_mark *mark, struct core *core, uint64_t new_id)
 }
 
 bool
-mark_is_due(const struct core *core)
-{
-	return core->unmarked && core->origin != 0;
-}
-
-bool
 mark_write(struct node_mark *mark, uint32_t history)
 {
 	if (mark->limit_ns == 0 || history != mark->history) {

@@ -23,7 +23,6 @@ struct node_mark {
 void mark_open(struct node_mark *mark, cmap_handle_t cmap, const char *name);
 /* Tells the protocol what mark_open() has found. */
 void mark_report(const struct node_mark *mark, struct core *core, uint64_t new_id);
-bool mark_is_due(const struct core *core);
 /* False: the daemon still writes the mark. */
 bool mark_write(struct node_mark *mark, uint32_t history);
 #endif

@@ -106,6 +106,7 @@ struct replica {
 	uint64_t crash_position, skip_position;	/* of the files of suspect_files.h; 0: none */
 	struct unfinished unfinished;
 	struct notes notes;
+	uint64_t log_deadline_ns;	/* for the note of a stop; 0: none is awaited */
 
 	int wake_fd;			/* of the thread */
 	uint64_t wake_ns;		/* when the thread wakes by itself */

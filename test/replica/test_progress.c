@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Programs that fail, do not dispatch or have lost their state, on a scripted clock: what the
+ * status says, and that the group goes on.
+ */
+#include <stdio.h>
+
+#include "test/replica/stage.h"
+
+static bool
+says(const struct node *node, const char *text)
+{
+	return strstr(node->core.status.reason, text) != NULL;
+}
+
+static void
+node_wipe(struct node *node)
+{
+	struct core_settings settings = node->core.settings;
+
+	settings.id += REPLICAS;
+	core_free(&node->core);
+	*node = (struct node) { 0 };
+	core_init(&node->core, &settings);
+	core_connected(&node->core, (uint32_t) (node - nodes) + 1, 3, false);
+}
+
+/* The daemons have no record of a state. */
+static void
+first_start_prepare(const char *name)
+{
+	scene_begin(name, "");
+	EACH(node) {
+		node_wipe(node);
+		node->core.unmarked = true;
+	}
+}
+
+static unsigned int
+marks_due(void)
+{
+	unsigned int due_count = 0;
+
+	EACH(node)
+		due_count += core_mark_is_due(&node->core);
+	return due_count;
+}
+
+static void
+first_snapshot_fails(void)
+{
+	first_start_prepare("a failed first start");
+	nodes[0].snapshots = SNAPSHOT_HANGS;
+	meet("012", true);
+	check(marks_due() == 0, "no marker is due while the first snapshot is made");
+	core_snapshot_made(&nodes[0].core, NULL, 0, now_ns);
+	time_pass(100, true);
+	check(marks_due() == 0, "none is due after its failure");
+	check(says(&nodes[0], "snapshot has failed"), "the status names the failure");
+}
+
+static void
+first_snapshot_works(void)
+{
+	first_start_prepare("a first start");
+	meet("012", true);
+	check(marks_due() == 3, "each founder needs a marker");
+	core_marked(&nodes[1].core);
+	core_marked(&nodes[2].core);
+	check(!acknowledges(1), "no command is acknowledged before the last marker");
+	core_marked(&nodes[0].core);
+	check(acknowledges(1), "commands are acknowledged after it");
+}
+
+static void
+restart_snapshot_fails(void)
+{
+	first_start_prepare("a failed restart");
+	nodes[0].snapshots = SNAPSHOT_HANGS;
+	core_restart(&nodes[0].core);
+	meet("012", true);
+	check(core_mark_is_due(&nodes[0].core), "it is recorded before the snapshot");
+}
+
+static void
+founder_does_not_dispatch(void)
+{
+	first_start_prepare("a founder does not dispatch");
+	nodes[0].hangs = true;
+	meet("012", true);
+	time_pass(1500, true);
+	check(!says(&nodes[0], "dispatch"), "a short delay is not reported");
+	time_pass(1000, true);
+	check(says(&nodes[0], "does not dispatch"), "its status says so");
+	check(says(&nodes[1], "node 1 does not dispatch"), "the others name it");
+	nodes[0].hangs = false;
+	time_pass(100, true);
+	EACH(node)
+		core_marked(&node->core);
+	check(acknowledges(1) && says(&nodes[0], "is ready"), "the start goes on when it does");
+}
+
+/* The replica that restores has the best log and answers first, so the round would choose it. */
+static void
+joiner_does_not_dispatch(void)
+{
+	scene_begin("a new replica does not dispatch", "");
+	node_wipe(&nodes[0]);
+	nodes[0].hangs = true;
+	meet("012", true);
+	time_pass(3000, true);
+	check(says(&nodes[0], "does not dispatch"), "its status says so");
+	core_resign(&nodes[1].core);
+	core_resign(&nodes[2].core);
+	meet("012", true);
+	time_pass(2 * LEASE_MS, true);
+	check(nodes[1].core.status.leader_nodeid > 1, "another replica leads");
+	check(acknowledges(1), "the others go on");
+}
+
+static void
+wiped_and_absent(void)
+{
+	scene_begin("one replica is wiped, and one is off", "");
+	node_wipe(&nodes[2]);
+	meet("02", false);
+	time_pass(2 * LEASE_MS, true);
+	check(says(&nodes[0], "Missing: node 2. Empty: node 3."), "the status tells them apart");
+	check(!says(&nodes[0], "remove"), "it advises no removal");
+	meet("012", true);
+	check(acknowledges(2), "all go on when the missing one returns");
+}
+
+static void
+warning_changes(void)
+{
+	struct node *node = &nodes[1];
+
+	scene_begin("a binding warns", "");
+	core_warn(&node->core, "It costs $5, #1.");
+	time_pass(1, true);
+	check(says(node, "It costs $5, #1.") && status_warns(&node->core), "it is the reason");
+	core_warn(&node->core, "Another one.");
+	time_pass(1, true);
+	check(says(node, "Another one."), "the next text replaces it");
+	core_warn(&node->core, "");
+	time_pass(1, true);
+	check(!status_warns(&node->core), "an empty text ends it");
+}
+
+int
+main(void)
+{
+	now_ns = SEC_NS;
+	first_snapshot_fails();
+	first_snapshot_works();
+	restart_snapshot_fails();
+	founder_does_not_dispatch();
+	joiner_does_not_dispatch();
+	wiped_and_absent();
+	warning_changes();
+	printf("1..%d\n", count);
+	return failed;
+}
