@@ -13,7 +13,7 @@
 `corosync.aio` has the same for asyncio.
 """
 
-from ._machine import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
+from ._status import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
 from .database import Change, ChangeKind, Changes, Database, KeyMissingError, Type, Value
 from .errors import AccessError, BadFlagsError, BadHandleError, BadOperationError, BusyError
 from .errors import ContextNotFoundError, CorosyncError, ExistError, FailedOperationError

@@ -21,12 +21,13 @@ import signal
 import threading
 import time
 from collections.abc import Callable
-from enum import IntEnum
 from typing import Any, NamedTuple, Union
 
 from . import _native
 from ._loops import call_in, settle
 from ._owner import Owner
+from ._status import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
+from ._status import status_from
 from .errors import CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM, CS_ERR_TIMEOUT
 from .errors import CS_ERR_ACCESS, CS_ERR_EXIST, CS_ERR_TRY_AGAIN, CS_OK, AccessError, ExistError
 from .errors import BadHandleError, CorosyncError, InvalidParameterError, NameTooLongError
@@ -46,135 +47,13 @@ _UNKNOWN = 2
 _INT_MAX = (1 << 31) - 1
 _NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
 _ALARM = re.compile("LOST|hangs|rival|copies")
+_STAYS = (ReplicaCause.COMMAND, ReplicaCause.CONFLICT)      # An operator needs the program.
 
 Data = Union[bytes, bytearray, memoryview]
 Directory = Union[str, bytes, os.PathLike[str], os.PathLike[bytes]]
 Waiter = Union[concurrent.futures.Future[Any], asyncio.Future[Any]]
 
 log = logging.getLogger("corosync")
-
-
-class ReplicaState(IntEnum):
-    """What a replica is doing."""
-
-    CONNECTING = 0
-    """It has no connection to the daemon."""
-    WAITING = 1
-    """It waits for the first start, or for a majority."""
-    CATCHING_UP = 2
-    """It gets the state from another replica."""
-    READY = 3
-    STOPPED = 4
-    """It has stopped for good, unless the cause is a failed command."""
-
-
-class ReplicaCause(IntEnum):
-    """Why a replica is not ready."""
-
-    NONE = 0
-    """It is ready, or only the reason tells why not."""
-    ACCESS = 1
-    """This user may not connect to the daemon."""
-    COMMAND = 2
-    """`apply` has failed.  An operator can skip the command."""
-    DIFFERS = 3
-    """Its digest is not that of the majority."""
-    DISK = 4
-    """Its directory cannot be used."""
-    CONFLICT = 5
-    """It has commands that the history of the others lacks, and keeps them for a backup."""
-    VANISHED = 6
-    """Its directory was deleted, moved or covered.  It keeps its state for a backup."""
-
-    @classmethod
-    def _missing_(cls, value: object) -> ReplicaCause:
-        """A later library may know more causes."""
-        return cls.NONE
-
-
-_STAYS = (ReplicaCause.COMMAND, ReplicaCause.CONFLICT)      # An operator needs the program.
-
-
-class ReplicaStart(IntEnum):
-    """How the history began that the state belongs to."""
-
-    NONE = 0
-    """There is no state yet, or older replicas began it."""
-    FIRST = 1
-    """The nodes of the replicas have had no earlier state."""
-    LOST = 2
-    """An earlier state was lost, and this one began empty."""
-    OPERATOR = 3
-    """It began from a survivor or a backup."""
-    UNKNOWN = 4
-    """It began empty, and a node cannot tell whether there was an earlier state."""
-
-
-class ReplicaClosed(IntEnum):
-    """What has become of the state when a replica was closed."""
-
-    KEPT = 0
-    """Others or the directory have all that this replica had."""
-    ENDED = 1
-    """It was the last one with the state, which has ended."""
-    UNKNOWN = 2
-    """The others have not confirmed it in time."""
-
-
-class _StatusTuple(NamedTuple):
-    """Programs may unpack these ten fields, so the others are only attributes."""
-
-    state: ReplicaState
-    reason: str
-    """A sentence that explains the state."""
-    node: int
-    leader: int | None
-    """The node of the leader, if one is known."""
-    term: int
-    """The number of the last known leader, which may be another replica.  It only grows."""
-    leader_until: float
-    """This replica leads until `time.monotonic()` shows this time."""
-    applied: int
-    """The commands and barriers that the state includes."""
-    replicas: int
-    """The number of replicas, among which a majority is counted."""
-    present: int
-    stranger_messages: int
-    """Messages in the group that no replica has sent."""
-
-
-class ReplicaStatus(_StatusTuple):
-    """The status of a replica at one moment."""
-
-    origin: int = 0
-    """The number of the history, or 0 without a state."""
-    start: ReplicaStart = ReplicaStart.NONE
-    durable: bool = False
-    """Acknowledged commands survive a power failure of all nodes."""
-    durable_from: int | None = None
-    """The value of `applied` from which that holds."""
-    lowest_version: int = 0
-    """The lowest version among the programs of the group."""
-    cause: ReplicaCause = ReplicaCause.NONE
-    failed: int | None = None
-    """The position of the command that has failed."""
-
-    @property
-    def leading(self) -> bool:
-        """This replica is the leader, and its time has not run out since."""
-        return time.monotonic() < self.leader_until
-
-
-def _status_from(native: Any) -> ReplicaStatus:
-    status = ReplicaStatus(
-        ReplicaState(native.state), native.reason.decode(errors="replace"), native.node,
-        native.leader or None, native.term, native.leader_until_ns / 1e9, native.applied,
-        native.count, native.present, native.stranger_messages)
-    status.origin, status.start = native.origin, ReplicaStart(native.start)
-    status.durable, status.lowest_version = bool(native.durable), native.lowest_version
-    status.durable_from = native.durable_from if native.durable else None
-    status.cause, status.failed = ReplicaCause(native.cause), native.failed or None
-    return status
 
 
 def to_bytes(data: Data, what: str = "a command") -> bytes:
@@ -336,7 +215,7 @@ class Machine:
         """Return the status at this moment."""
         native = _native.ReplicaStatus()
         self._check(_native.replica_quick.status_get_2(self._handle, native))
-        return _status_from(native)
+        return status_from(native)
 
     def ready_status(self, time_is_over: bool) -> ReplicaStatus | None:
         """Return the status if the replica is ready, or None if it is worth waiting longer."""
@@ -394,7 +273,7 @@ class Machine:
         if _native.replica_quick.status_get_2(self._handle, native) != CS_OK:
             native.reason = b"The replica has left the group."
         native.leader_until_ns = 0
-        self._status_report(_status_from(native))
+        self._status_report(status_from(native))
 
     def notice_hangs(self) -> bool:
         """Return whether changed() hangs while it stops the leader's work."""
@@ -557,7 +436,7 @@ class Machine:
 
     def _changed(self, _context: int, pointer: Any) -> None:
         native = pointer.contents
-        status = _status_from(native)
+        status = status_from(native)
         self._news_log(status)
         if (stranger := (native.stranger_node, native.stranger_pid)) != self._stranger:
             self._stranger = stranger

@@ -17,10 +17,10 @@ from typing import Any, Generic, TypeVar, Union
 
 from . import database, group, quorum
 from ._loops import Standstill, StrandedError, Turns, call_in, settle
-from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
-from ._machine import ReplicaStatus, to_bytes
+from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, to_bytes
 from ._owner import Owner
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
+from ._status import ReplicaClosed, ReplicaStatus
 from ._typing import Self
 from ._worker import Result, stop_deferred, thread_start, with_callbacks
 from .errors import CS_ERR_TRY_AGAIN, BadHandleError, BadOperationError, CorosyncError

@@ -16,9 +16,9 @@ from typing import Any, Generic
 
 from ._descriptors import pipe_open
 from ._future import CommandFuture
-from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
-from ._machine import ReplicaStatus, to_bytes
+from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
+from ._status import ReplicaClosed, ReplicaStatus
 from ._typing import Self
 from ._worker import Latch, ProgramSignals, Result, lock_timeout, thread_start
 
