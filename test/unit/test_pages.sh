@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # The guides are all listed and installed, and the links of all pages lead somewhere.  Only NEWS.md
-# speaks of the versions before 0.3.0.
+# speaks of the versions before 0.3.0.  Examples of replicas with a directory set wait_if_lost.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
 cd "$(dirname "$0")/../.." || exit 99
@@ -40,9 +40,19 @@ dead_links()
 		done
 }
 
+# Prints each paragraph of code that gives a replica a directory, but not the option wait_if_lost.
+# Rows of tables describe single options.
+unguarded_directories()
+{
+	{ pages && find man examples -name '*.[0-9ch]' -o -name '*.py'; } | xargs awk -v RS= '
+	    /^\|/ { next }
+	    /[ (]directory=|\.directory = / && !/wait_if_lost(=True| = [^0])/ { print FILENAME }'
+}
+
 ok "the README lists each guide" is_silent unlisted README.md
 ok "each guide is installed" is_silent unlisted docs/local.mk
 ok "each link leads to a file and a heading" is_silent dead_links
 ok "no page for users names an old version" is_silent \
     grep -E '(^|[^0-9.])0\.[12]\.0' README.md docs/*.md man/*.[0-9]
+ok "each example with a directory sets wait_if_lost" is_silent unguarded_directories
 checks_end
