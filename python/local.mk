@@ -7,6 +7,7 @@ EXTRA_DIST += python/LICENSE python/README.md python/build_wheel.py python/pypro
 	python/corosync/_future.py python/corosync/_owner.py python/tests/test_waiting.py \
 	python/corosync/_loops.py python/tests/test_unusual.py \
 	python/corosync/_descriptors.py python/tests/test_habits.py python/corosync/_status.py \
+	python/corosync/_faults.py python/tests/test_faults.py \
 	python/corosync/aio.py python/corosync/database.py python/corosync/errors.py \
 	python/corosync/group.py python/corosync/py.typed python/corosync/quorum.py \
 	python/corosync/replica.py python/tests/__init__.py python/tests/node.py python/tests/store.py \

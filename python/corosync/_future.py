@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import Future, InvalidStateError, TimeoutError as FutureTimeoutError
 from typing import Any
 
+from ._faults import deferred_refuse
 from ._owner import Owner, WouldTimeOutError
 from ._source import ANSWER_TIME, deadline_from, time_left
 from ._worker import Latch, Result
@@ -93,8 +94,14 @@ class CommandFuture(Future[Result]):
         self._finished.set()
         for key in self._mailboxes.copy():
             self._post(key)
+        first: BaseException | None = None
         for key in self._callbacks.copy():
-            self._call(self._callbacks.pop(key, None))
+            try:
+                self._call(self._callbacks.pop(key, None))
+            except BaseException as failure:    # The program may wait for the other callbacks.
+                first = first or failure
+        if first is not None:
+            raise first
 
     def _post(self, waiter: object) -> None:
         if (mailbox := self._mailboxes.pop(waiter, None)) is not None:
@@ -103,7 +110,7 @@ class CommandFuture(Future[Result]):
     def _call(self, callback: Callable[[Future[Result]], object] | None) -> None:
         try:
             if callback is not None:
-                callback(self)
+                deferred_refuse("callback", callback(self))
         except Exception:
             logging.getLogger("concurrent.futures").exception(
                 "exception calling callback for %r", self)

@@ -2,7 +2,8 @@
 # Copyright (c) 2026 The cluster executive authors
 """One handle of libcorosync_replica, for threads and for asyncio.
 
-Only `leave()` waits, and the constructor if it has a directory.
+Only `leave()` waits, and the constructor if it has a directory.  With a library that cannot stop a
+replica, `dispatch()` may wait for the lease.
 """
 
 from __future__ import annotations
@@ -11,7 +12,6 @@ import asyncio
 import concurrent.futures
 import ctypes
 import hashlib
-import inspect
 import itertools
 import logging
 import math
@@ -20,10 +20,12 @@ import re
 import signal
 import threading
 import time
+import traceback
 from collections.abc import Callable
 from typing import Any, NamedTuple, Union
 
 from . import _native
+from ._faults import Faults, async_refuse, callback_check, deferred_refuse, text_of
 from ._loops import call_in, settle
 from ._owner import Owner
 from ._status import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
@@ -65,16 +67,17 @@ def to_bytes(data: Data, what: str = "a command") -> bytes:
         raise TypeError(f"{what} must be bytes, not {type(data).__name__}{advice}") from None
 
 
-def _is_async(callback: object) -> bool:
-    return any(inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function)
-               for function in (callback, getattr(callback, "__call__", None)))
+def _result_bytes(name: str, result: Data) -> bytes:
+    deferred_refuse(name, result)
+    return to_bytes(result, f"the result of {name}()")
 
 
-def _coroutine_refuse(name: str, result: object) -> None:
-    """A lambda or a decorator can hide that a callback is defined with async."""
-    if inspect.iscoroutine(result):
-        result.close()
-        raise TypeError(f"{name}() must not be defined with async")
+def _exception_log(message: str, what: str) -> None:
+    """A log handler that raises must not keep a callback from returning its failure."""
+    try:
+        log.exception(message, what)
+    except Exception:
+        traceback.print_exc()
 
 
 class Program(NamedTuple):
@@ -93,6 +96,15 @@ class Program(NamedTuple):
     digest: Callable[[], Data] | None
     wait_if_lost: bool
 
+    def checked(self) -> Program:
+        """Return the program, or raise `TypeError` for a callback that could never run."""
+        for name in ("apply", "snapshot", "restore"):
+            if not callable(callback := getattr(self, name)):
+                raise TypeError(f"{name} must be a function, not {type(callback).__name__}")
+        for name in ("apply", "snapshot", "restore", "changed", "digest"):
+            callback_check(name, getattr(self, name))
+        return self
+
 
 class Machine:
     """Calls the program from `dispatch()`, and gives each request its outcome."""
@@ -103,16 +115,19 @@ class Machine:
         if not 0 < len(raw) <= NAME_BYTES_MAX or b"\0" in raw:
             raise NameTooLongError(self.what, 13, f"a name has 1 to {NAME_BYTES_MAX} bytes, and "
                                    "none of them is zero")
-        for field, value in program._asdict().items():
-            if _is_async(value):
-                raise TypeError(f"{field}() must not be defined with async")
         self.lock = threading.Lock()
         """It is held while a callback uses the state."""
         self.closed = False
         self.outcome = ReplicaClosed.UNKNOWN
         self.awaits_skip = False
-        self.failure: BaseException | None = None
-        self.side_failure: BaseException | None = None      # of snapshot() or digest()
+        self.failure: BaseException | None = None       # of apply() or restore()
+        self.exit_request: BaseException | None = None
+        """The SystemExit or KeyboardInterrupt of a callback, which an event loop passes on."""
+        self._failure_is_logged = False
+        self._halt: BaseException | None = None     # It has stopped the replica for good.
+        self._imitates_stop = False     # An older library cannot be told to stop.
+        self._snapshot_failure: BaseException | None = None
+        self._release_time = 0.0        # Until then the work of a failed leader may go on.
         self.owner = Owner(self.what)
         self.program = program
         self.notice_is_owed = False
@@ -123,18 +138,19 @@ class Machine:
         self._notice_deadline = math.inf    # of the running call that reports the loss
         self._seen = (ReplicaState.CONNECTING, ReplicaCause.NONE)
         self._origin, self._remark = 0, ""
-        self._digest_has_failed = False
         self._numbers = itertools.count(1)
         self._waiters: dict[int, tuple[Waiter, bool]] = {}      # True: a barrier
         self._result: object = None
         self._stranger: tuple[int, int] = (0, 0)
         self._handle = _native.Handle()
+        self._faults = Faults(self._handle, bool(program.fork))
         self._callbacks = _native.ReplicaCallbacks(
             _native.ReplicaApply(self._apply), _native.ReplicaSnapshot(self._snapshot),
             _native.ReplicaRestore(self._restore), _native.ReplicaDone(self._done),
             _native.ReplicaChanged(self._changed))
         self._options = self._options_from(program)
-        self.descriptor = self._initialize(raw)
+        self.descriptors = (self._initialize(raw), *self._faults.descriptors)
+        """Call `dispatch()` when one of them is readable."""
         if self.status().cause == ReplicaCause.DISK:
             error = self.stopped()
             _native.replica.close(self._handle, 0, None)
@@ -187,7 +203,9 @@ class Machine:
             limit = _INT_MAX    # A lack of permission ends only requests that have a timeout.
         number = next(self._numbers) % _INT_MAX + 1
         self._waiters[number] = (waiter, command is None)
-        if command is None:
+        if self._halt is not None:
+            code = CS_ERR_FAILED_OPERATION
+        elif command is None:
             code = _native.replica_quick.barrier(self._handle, limit, number)
         else:
             code = _native.replica_quick.submit(self._handle, command, len(command), limit, number)
@@ -201,21 +219,23 @@ class Machine:
     def dispatch(self) -> bool:
         """Run the callbacks that are due.  False: no more will come.
 
-        While `awaits_skip` is true, call it after WATCH_PAUSE instead of watching the descriptor.
+        While `awaits_skip` is true, call it after WATCH_PAUSE instead of watching the descriptors.
         """
         if self.closed:
             return False
         if self.awaits_skip and self._cause() != ReplicaCause.COMMAND:
-            self.failure = None
+            self._failure_forget()
+        self._faults.reports_read()
         code = _native.replica_quick.dispatch(self._handle, _native.DISPATCH_ALL)
         self.awaits_skip = self._seen[1] == ReplicaCause.COMMAND
-        return (code == CS_OK or self.awaits_skip) and not self.closed
+        has_ended = self.closed or self._imitates_stop
+        return (code == CS_OK or self.awaits_skip) and not has_ended
 
     def status(self) -> ReplicaStatus:
         """Return the status at this moment."""
         native = _native.ReplicaStatus()
         self._check(_native.replica_quick.status_get_2(self._handle, native))
-        return status_from(native)
+        return self._status_from(native)
 
     def ready_status(self, time_is_over: bool) -> ReplicaStatus | None:
         """Return the status if the replica is ready, or None if it is worth waiting longer."""
@@ -246,7 +266,8 @@ class Machine:
         """See replica_leading_term(3)."""
         term = ctypes.c_uint64()
         code = _native.replica_quick.leading_term(self._handle, term)
-        return term.value if code == CS_OK and term.value != 0 and not self.closed else None
+        has_ended = self.closed or self._halt is not None
+        return term.value if code == CS_OK and term.value != 0 and not has_ended else None
 
     def resign(self) -> None:
         """See replica_resign(3)."""
@@ -260,20 +281,21 @@ class Machine:
                              "restart")
         self._check(code)
 
-    def step_down(self) -> None:
+    def step_down(self) -> BaseException | None:
         """Report the loss of the lead, after the last dispatch and before `leave()`.
 
         The others wait for `leave()` or for the end of the lease.  Unlike with the library's option
         changed_on_close, the callback runs in its usual thread, and can still read the status.
+        The result is that of `_status_report()`.
         """
         if not self.notice_is_owed:
-            return
+            return None
         native = _native.ReplicaStatus()
         _native.replica.resign(self._handle)
         if _native.replica_quick.status_get_2(self._handle, native) != CS_OK:
             native.reason = b"The replica has left the group."
         native.leader_until_ns = 0
-        self._status_report(status_from(native))
+        return self._status_report(self._status_from(native))
 
     def notice_hangs(self) -> bool:
         """Return whether changed() hangs while it stops the leader's work."""
@@ -283,8 +305,11 @@ class Machine:
         """See replica_close(3).  It may run the callbacks of `program` in this thread."""
         self.closed = True
         outcome = ctypes.c_int()
+        timeout -= self._release_prevent(timeout / 2)
         limit = math.ceil(min(max(timeout, 0) * 1000, _INT_MAX))
-        if _native.replica.close(self._handle, limit, outcome) != CS_OK:
+        code = _native.replica.close(self._handle, limit, outcome)
+        self._failure_log()
+        if code != CS_OK:
             return
         self.outcome = ReplicaClosed(outcome.value)
         if self.outcome == ReplicaClosed.ENDED:
@@ -309,15 +334,26 @@ class Machine:
         else:
             kind, code = OutcomeUnknownError, CS_ERR_TIMEOUT
         error = kind(self.what, code, f"{kind.reason}: {reason or self._reason()}")
-        error.__cause__ = self.failure
+        error.__cause__ = self.failure or self._halt
         return error
 
     def stopped(self) -> ReplicaStoppedError:
         """Return the exception for the use of a replica that has stopped."""
         error = ReplicaStoppedError(self.what, CS_ERR_FAILED_OPERATION,
                                     f"{ReplicaStoppedError.reason}: {self._reason()}")
-        error.__cause__ = self.failure
+        error.__cause__ = self.failure or self._halt or self._snapshot_failure
         return error
+
+    def _status_from(self, native: Any) -> ReplicaStatus:
+        """Add what only this package knows.  An older library does not know of a halt either."""
+        if self._halt is not None and (native.state != ReplicaState.STOPPED or native.cause != 0):
+            native = _native.ReplicaStatus.from_buffer_copy(native)
+            native.state, native.reason = ReplicaState.STOPPED, b"The replica has stopped."
+            native.cause = native.leader = native.leader_until_ns = 0
+        if native.state == ReplicaState.STOPPED and not self.owner.is_parent():
+            self._faults.reports_read()     # The first snapshot may have failed in a child.
+        return status_from(native, self._faults.reason_complete(
+            native.reason.decode(errors="replace")))
 
     def _status_if_open(self) -> ReplicaStatus | None:
         try:
@@ -333,7 +369,7 @@ class Machine:
             return "the replica was closed"
         reason = status.reason[:1].lower() + status.reason[1:].removesuffix(".")
         if self.failure is not None:
-            return f"a callback raised {self.failure!r}" + (f": {reason}" if status.failed else "")
+            return f"a callback raised {text_of(self.failure, repr)}: {reason}"
         return "the time ran out" if status.state == ReplicaState.READY else reason
 
     def _check(self, code: int) -> None:
@@ -341,62 +377,126 @@ class Machine:
             raise self.stopped()
         check(code, self.what)
 
+    def _failure_log(self) -> None:
+        """No status reports a failure during close(), or one that a snapshot has mended."""
+        if self.failure is not None and not self._failure_is_logged:
+            self._failure_is_logged = True
+            log.error("%s: a callback has failed", self.what, exc_info=self.failure)
+
+    def _failure_forget(self) -> None:
+        """The command was skipped, or the state was replaced."""
+        if self._halt is None:
+            self._failure_log()
+            self.failure = None
+            self._faults.note("apply", None)
+
+    def _exit_note(self, failure: BaseException) -> None:
+        if isinstance(failure, (KeyboardInterrupt, SystemExit)):
+            self.exit_request = failure
+
+    def _state_fail(self, failure: BaseException) -> None:
+        self.failure, self._failure_is_logged = failure, False
+        self._exit_note(failure)
+
+    def _stop(self, name: str, failure: BaseException) -> None:
+        """Stop for good.  The program may still work as the leader, so the lead is not released."""
+        self._exit_note(failure)
+        self._faults.note_fatal(name, failure)
+        if self._halt is None:
+            self._halt = failure
+        if self._faults.stop(name):
+            self._release_time = 0.0
+        elif not self._imitates_stop and not self.closed:
+            self._imitates_stop = True
+            _native.replica.resign(self._handle)
+            self.requests_abandon()
+            if (status := self._status_if_open()) is not None:
+                self._news_log(status)
+                self._status_report(status)
+
+    def _release_prevent(self, longest: float) -> float:
+        """Keep a failed leader's lease from ending early, and return the seconds of the wait.
+
+        A wait is better than a stop, because the others may still need the state of this replica.
+        """
+        rest = self._release_time - time.monotonic()
+        if rest <= 0 or (rest > longest and self._faults.stop("changed")):
+            return 0.0
+        time.sleep(rest)
+        return rest
+
     # The C library cannot pass exceptions on, so the callbacks catch all of them.
 
     def _apply(self, _context: int, data: int, length: int, request: int | None) -> int:
         with self.lock:
             try:
                 result = self.program.apply(ctypes.string_at(data, length))
+                if result is not None:
+                    async_refuse("apply", result)
                 self._result = result if request else None
                 return 0
             except BaseException as failure:
-                self.failure = failure
+                self._state_fail(failure)
+                self._faults.note("apply", failure)
                 return -1
 
     def _restore(self, _context: int, data: int, length: int) -> int:
         with self.lock:
             try:
                 # string_at() cannot copy 2 GiB.
-                _coroutine_refuse("restore", self.program.restore(
+                deferred_refuse("restore", self.program.restore(
                     (ctypes.c_char * length).from_address(data).raw if length > 0 else b""))
-                return 0
             except BaseException as failure:
-                self.failure = failure
+                self._failure_log()
+                self._state_fail(failure)
+                self._faults.note_fatal("restore", failure)
+                self._faults.stop("restore")
                 return -1
+            if self.failure is not None:
+                self._failure_forget()
+            return 0
 
     def _snapshot(self, _context: int, descriptor: int) -> int:
+        is_child = False
+        failure: BaseException | None = None
         try:
             with self.lock:
                 if self.program.fork and (child := os.fork()) != 0:
                     return child
+                is_child = self.program.fork
                 # A signal to the whole service must not run the program's handlers in the child.
-                for number in signal.valid_signals() if self.program.fork else set():
+                for number in signal.valid_signals() if is_child else set():
                     if callable(signal.getsignal(number)):
                         signal.signal(number, signal.SIG_IGN)
-                state = to_bytes(self.program.snapshot(), "the result of snapshot()")
+                state = _result_bytes("snapshot", self.program.snapshot())
             with open(descriptor, "wb", closefd=False) as file:
                 file.write(state)
-            return 0
-        except BaseException as failure:
-            self.side_failure = failure
-            log.exception("%s could not make a snapshot", self.what)
-            return -1
+        except BaseException as caught:
+            failure = caught
+            self._exit_note(caught)
+            _exception_log("%s could not make a snapshot", self.what)
+        self._snapshot_failure = failure
+        if is_child:
+            self._faults.report(failure)
+        else:
+            self._faults.note("snapshot", failure)
+        return 0 if failure is None else -1
 
     def _digest(self, _context: int, room: int) -> int:
         if self.program.digest is None:
             return -1
         try:
             with self.lock:
-                value = to_bytes(self.program.digest(), "the result of digest()")
+                value = _result_bytes("digest", self.program.digest())
             digest = hashlib.sha256(value).digest()
             ctypes.memmove(room, digest, len(digest))
-            self._digest_has_failed = False
+            self._faults.note("digest", None)
             return len(digest)
         except BaseException as failure:
-            self.side_failure = failure
-            if not self._digest_has_failed:
-                log.exception("%s could not make a digest, so it is not compared", self.what)
-            self._digest_has_failed = True
+            self._exit_note(failure)
+            if "digest" not in self._faults:
+                _exception_log("%s could not make a digest, so it is not compared", self.what)
+            self._faults.note("digest", failure)
             return -1
 
     def _done(self, _context: int, request: int, outcome: int) -> None:
@@ -405,28 +505,38 @@ class Machine:
         if waiter is None or waiter.done():
             return
         error = None
-        if outcome == _APPLIED:
-            self.failure = None
-        else:
+        if outcome != _APPLIED:
             error = self.error(is_barrier or outcome == _NOT_APPLIED)
+        elif self.failure is not None:
+            self._failure_forget()
         if isinstance(waiter, asyncio.Future) and (
                 self.closed or waiter.get_loop() is not self.owner.loop):
             call_in(waiter.get_loop(), settle, waiter, result, error)
-        elif error is None:
-            waiter.set_result(result)
-        else:
-            waiter.set_exception(error)
+            return
+        try:
+            if error is None:
+                waiter.set_result(result)
+            else:
+                waiter.set_exception(error)
+        except BaseException as failure:
+            if isinstance(waiter, asyncio.Future):
+                raise       # It comes from a signal handler, because the loop runs the callbacks.
+            _exception_log("%s: the callback of a future has failed", self.what)
+            if not self.closed:
+                self._stop("of a future", failure)
 
     def _news_log(self, status: ReplicaStatus) -> None:
         if (status.state, status.cause) != self._seen:
             if status.state == ReplicaState.STOPPED:
+                self._failure_is_logged = True
                 log.error("%s has stopped: %s", self.what, self._reason(), exc_info=self.failure)
             elif status.cause == ReplicaCause.ACCESS:
                 log.error("%s: %s", self.what, AccessError.reason)
             elif status.cause == ReplicaCause.VANISHED:
                 log.error("%s: %s", self.what, status.reason)
         if status.origin != self._origin and status.start == ReplicaStart.LOST:
-            log.warning("%s: an earlier state was lost, and this one began empty", self.what)
+            log.warning("%s: an earlier state was lost, and this one began empty; with the option "
+                        "wait_if_lost, replicas wait for their directories instead", self.what)
         if status.reason != self._remark and (
                 not _NO_REMARK.fullmatch(status.reason) if status.state == ReplicaState.READY
                 else status.state == ReplicaState.WAITING and _ALARM.search(status.reason)):
@@ -436,29 +546,43 @@ class Machine:
 
     def _changed(self, _context: int, pointer: Any) -> None:
         native = pointer.contents
-        status = status_from(native)
+        status = self._status_from(native)
         self._news_log(status)
         if (stranger := (native.stranger_node, native.stranger_pid)) != self._stranger:
             self._stranger = stranger
             log.warning("%s ignores messages of node %d process %d, which is no replica",
                         self.what, *stranger)
-        self._status_report(status)
+        if (failure := self._status_report(status)) is not None:
+            self._stop("changed", failure)
+        if native.leader_until_ns == 0:     # The library releases the lead when this call returns.
+            self._release_prevent(math.inf)
 
-    def _status_report(self, status: ReplicaStatus) -> None:
+    def _status_report(self, status: ReplicaStatus) -> BaseException | None:
+        """Call changed(), and return its exception if that means that the program is to end."""
         if self.program.changed is None:
-            return
-        if self.notice_is_owed and status.leader_until == 0:
+            return None
+        has_led = self.notice_is_owed
+        if has_led and status.leader_until == 0:
             self._notice_deadline = time.monotonic() + max(HANG_TIME, 2 * self.program.lease)
         leads = self.notice_is_owed = status.leader_until != 0
         if leads:
             self.stepped_down.clear()
         if leads and self.closed:       # Another thread may be handing the lead over already.
-            return
+            return None
+        failure: BaseException | None = None
         try:
-            _coroutine_refuse("changed", self.program.changed(status))
-        except Exception:
-            log.exception("%s: the callback changed() has failed", self.what)
-        finally:
-            if not leads:
-                self._notice_deadline = math.inf
-                self.stepped_down.set()
+            deferred_refuse("changed", self.program.changed(status))
+        except BaseException as caught:
+            failure = caught
+            _exception_log("%s: the callback changed() has failed", self.what)
+        fatal = None if isinstance(failure, Exception) else failure
+        if fatal is not None and (leads or has_led):
+            self._faults.note_fatal("changed", fatal)
+            self._release_time = time.monotonic() + self.program.lease
+        if fatal is None:
+            self._faults.note_changed((leads, status.state, status.leader, status.term),
+                                      leads != has_led, failure)
+        if not leads:
+            self._notice_deadline = math.inf
+            self.stepped_down.set()
+        return fatal

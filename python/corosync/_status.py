@@ -117,10 +117,10 @@ class ReplicaStatus(_StatusTuple):
         return time.monotonic() < self.leader_until
 
 
-def status_from(native: Any) -> ReplicaStatus:
-    """Convert a struct replica_status."""
+def status_from(native: Any, reason: str) -> ReplicaStatus:
+    """Convert a struct replica_status, and give it that reason."""
     status = ReplicaStatus(
-        ReplicaState(native.state), native.reason.decode(errors="replace"), native.node,
+        ReplicaState(native.state), reason, native.node,
         native.leader or None, native.term, native.leader_until_ns / 1e9, native.applied,
         native.count, native.present, native.stranger_messages)
     status.origin, status.start = native.origin, ReplicaStart(native.start)

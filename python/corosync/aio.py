@@ -279,7 +279,8 @@ class Replica(Generic[Result]):
     """One copy of a replicated state.  See `corosync.Replica`.  Open it with `async with`.
 
     The callbacks are ordinary functions that run in the event loop.  So the state changes only at
-    an `await`, and a read after `await replica.barrier()` needs no lock.
+    an `await`, and a read after `await replica.barrier()` needs no lock.  `SystemExit` or
+    `KeyboardInterrupt` in a callback closes the replica, and is raised in the event loop.
     """
 
     _machine: Machine | None = None
@@ -294,7 +295,7 @@ class Replica(Generic[Result]):
                  digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
-                                directory, version, digest, wait_if_lost)
+                                directory, version, digest, wait_if_lost).checked()
         self._turns = Turns()       # of commands that wait for room or for open()
         self._takeover = threading.Lock()
 
@@ -418,13 +419,14 @@ class Replica(Generic[Result]):
             await standstill.sleep(opener, LONGEST_PAUSE)
 
     def _watch(self, machine: Machine) -> None:
-        if not machine.closed:
-            asyncio.get_running_loop().add_reader(machine.descriptor, self._dispatch, machine)
+        for descriptor in () if machine.closed else machine.descriptors:
+            asyncio.get_running_loop().add_reader(descriptor, self._dispatch, machine)
 
     def _unwatch(self, machine: Machine) -> None:
         machine.closed = True
         if (loop := machine.owner.loop) is not None:
-            call_in(loop, loop.remove_reader, machine.descriptor)
+            for descriptor in machine.descriptors:
+                call_in(loop, loop.remove_reader, descriptor)
         machine.requests_abandon()
 
     def _leave_begin(self, machine: Machine, timeout: float) -> None:
@@ -435,7 +437,8 @@ class Replica(Generic[Result]):
             snapshot=_in_loop(program.snapshot), digest=None)
         try:
             with stop_deferred():
-                machine.step_down()
+                if (failure := machine.step_down()) is not None:
+                    raise failure
         finally:
             self._leaving = asyncio.create_task(_in_thread(lambda: machine.leave(timeout)))
 
@@ -506,13 +509,13 @@ class Replica(Generic[Result]):
         with stop_deferred():
             goes_on = with_callbacks(machine.dispatch, abort, machine.owner.process)
         if (not goes_on or machine.awaits_skip) and not machine.closed:
-            asyncio.get_running_loop().remove_reader(machine.descriptor)
+            for descriptor in machine.descriptors:
+                asyncio.get_running_loop().remove_reader(descriptor)
             if goes_on:
                 asyncio.get_running_loop().call_later(WATCH_PAUSE, self._watch, machine)
         if escaped:
             raise escaped[0]
-        failures, machine.side_failure = (machine.failure, machine.side_failure), None
-        for failure in failures:
-            if isinstance(failure, (KeyboardInterrupt, SystemExit)):
-                self._abort(machine)
-                raise failure
+        if (failure := machine.exit_request) is not None:
+            machine.exit_request = None
+            self._abort(machine)
+            raise failure

@@ -36,6 +36,10 @@ class Replica(Generic[Result]):
     After one in `apply` it goes on when an operator has skipped the command.
     `changed(status)` runs there when the state of the replica or the leader changes.
 
+    After an exception in `snapshot`, `digest` or `changed` the replica goes on, and its status
+    warns of it.  But `sys.exit()` in `changed`, or anything else that is no `Exception`, stops the
+    replica, and the next leader waits for the lease.
+
     `replicas` is their number, by default one on each node.  The first start waits for all of
     them.  A leader leads for `lease` seconds without news from a majority.  With `fork`, a child
     process makes the snapshot, so that commands go on meanwhile.  With `restart`, the replica
@@ -60,7 +64,7 @@ class Replica(Generic[Result]):
                  digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
                                               fork, restart, directory, version, digest,
-                                              wait_if_lost))
+                                              wait_if_lost).checked())
         self._owner = self._machine.owner
         self._nested = 0        # the blocks of reading() beyond the first one
         self._close_time = CLOSE_TIME
@@ -281,8 +285,8 @@ class Replica(Generic[Result]):
     def _run(self) -> None:
         self._owner.dispatcher = threading.get_ident()
         poll = select.poll()
-        poll.register(self._machine.descriptor, select.POLLIN)
-        poll.register(self._stop[0], select.POLLIN)
+        for descriptor in (*self._machine.descriptors, self._stop[0]):
+            poll.register(descriptor, select.POLLIN)
         try:
             while self._signals.call(self._machine.dispatch):
                 if self._machine.awaits_skip:

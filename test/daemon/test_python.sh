@@ -49,6 +49,21 @@ if case_needs mypy "the types in the examples"; then
 	(cd "$top/python" && mypy --cache-dir "$dir/mypy" "$dir"/*.py) > "$dir/out" 2>&1 ||
 		fail "mypy" "$dir/out"
 fi
+
+# Runs the guide's command with the URL of a local repository.
+git_install()
+{
+	command=$(sed -n "s|^    pip \(install .*git+\)URL|\1file://$dir/repository|p" \
+	    "$top/docs/python.md")
+	git init -q "$dir/repository" && cp -R "$top/python" "$dir/repository" &&
+	    git -C "$dir/repository" add python &&
+	    git -C "$dir/repository" -c user.name=test -c user.email=test@localhost \
+	    -c commit.gpgsign=false commit -q -m python &&
+	    PIP_NO_INDEX=1 PIP_NO_CACHE_DIR=1 PIP_TARGET=$dir/cloned PYTHONPATH='' \
+	    sh -c "\"\$0\" -m pip $command" "$python" &&
+	    diff -r -x __pycache__ "$top/python/corosync" "$dir/cloned/corosync"
+}
+
 archive=$dir/$("$python" -c 'import build_wheel, sys; print(build_wheel.build_sdist(sys.argv[1]))' \
     "$dir")
 tar -xOf "$archive" --wildcards '*/PKG-INFO' | grep -q '^Name: corosync$' ||
@@ -61,6 +76,9 @@ if "$python" -m pip --version > /dev/null 2>&1; then
 	(cd / && PYTHONPATH=$dir/installed "$python" -c 'import corosync, importlib.metadata as m
 assert corosync.__file__.startswith("'"$dir"'"), corosync.__file__
 assert m.version("corosync")') || fail "the installed package"
+	if case_needs git "the installation from a git URL"; then
+		git_install > "$dir/out" 2>&1 || fail "pip with a git URL" "$dir/out"
+	fi
 else
 	skip "the installation" "pip is not installed."
 fi
