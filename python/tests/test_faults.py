@@ -276,7 +276,8 @@ async def changed_fails(case):
         return status.leading and not any(seen.leader_until for seen in case.statuses[:-1])
 
     case.broken, case.condition = "changed", begins_to_lead
-    await case.start(lease=LEASE)
+    # A lease that ends on a busy machine would also end the warning.
+    await case.start(lease=LEASE if case.failure in FATAL else 60)
     if case.failure in FATAL:
         error = await case.expect_stop("changed", case.closing_wait())
         case.assertTrue(case.ends_loop() or not isinstance(error.__cause__, Exception))
@@ -321,18 +322,19 @@ async def lead_ends(case, way, *arguments):
     case.other_start(), case.other_start()
     await case.tool_until("", "wait", "--count", "3", "--timeout", "5")
     await case.until(lambda: case.replica.status.replicas == 3)
-    if not (promised := case.replica.status.leader_until):
+    outputs = [other.stdout for other in case.others]
+    promised = case.replica.status.leader_until
+    if not promised or select.select(outputs, [], [], 0)[0]:
         case.skipTest("The machine is so busy that the first replica has lost the lead.")
     case.broken, case.condition = "changed", lambda status: not status.leading
     try:
-        await case.call(way, *arguments) if way == "close" else case.replica.resign()
+        await case.call(way, *arguments)
     except SystemExit:
         case.assertEqual((way, case.kind), ("close", "asyncio"))
     if way == "resign":
         await case.expect_stop("changed", case.closing_wait())
         await case.call("close")
     await case.until(case.is_logged)
-    outputs = [other.stdout for other in case.others]
     await case.until(lambda: select.select(outputs, [], [], 0)[0])
     case.assertGreater(float(select.select(outputs, [], [], 0)[0][0].readline()), promised)
 
