@@ -74,12 +74,13 @@ EXTRA_DIST += test/package/install.test test/package/packages.test test/package/
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \
 	test/systemd/systemd.test test/cluster/conversion.test test/package/release \
 	test/package/upgrade.test test/package/rpm.test test/package/in-suite \
-	test/package/refused.test
+	test/package/refused.test test/package/sam.test
 .PHONY: check-archive check-packages check-systemd
 check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/packages.test deb
 	$(srcdir)/test/package/upgrade.test deb
 	$(srcdir)/test/package/refused.test deb
+	$(srcdir)/test/package/sam.test deb
 	srcdir=$(srcdir) $(srcdir)/test/cluster/conversion.test
 check-archive: dist
 	$(srcdir)/test/package/install.test $(distdir).tar.gz $(srcdir)
