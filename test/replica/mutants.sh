@@ -72,8 +72,9 @@ done
 for name in journal load mend store suspect_files upkeep; do
 	compile "$top/lib/replica/disk/$name.c" "$work/$name.o" || exit 1
 done
-mkdir "$work/scenes" "$work/sim" "$work/mistakes"
+mkdir "$work/progress" "$work/scenes" "$work/sim" "$work/mistakes"
 for name in sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \
+    progress/test_progress \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
@@ -84,6 +85,7 @@ for name in group refusals; do
 done
 cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/simdisk.o \
     "$work"/sim/history.o "$work"/sim/tally.o "$work"/sim/trials.o "$work/mistakes"
+cp "$work/scenes/stage.o" "$work/progress"
 for driver in sim mistakes; do
 	${CC:-cc} -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
 done
@@ -117,6 +119,14 @@ mutant - "voters are weighted without an absent one's support" "weights" electio
     'verdict->founds || voters_all_have(last, TRAIT_BY_NODES)' 'true'
 mutant - "an absent node leaves the tie to the newest voter" "weights" election \
     'next.count > nodes && present_nodes < nodes' 'false'
+
+driver=progress
+mutant - "the marker precedes the first snapshot" "a failed first start" node_history \
+    ' && !lacks_first_state' ''
+mutant - "a restart waits with its marker" "a failed restart" node_history \
+    'core->start != REPLICA_START_OPERATOR && ' ''
+mutant - "a replica that restores is chosen as the leader" "a new replica does not dispatch" lease \
+    ' || restores' ''
 
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
@@ -288,6 +298,33 @@ mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress"
     'return files->sync(files->context, NULL);' 'return 0;'
 mutant 1 "a restart forgets the promises to the leader" "one leader" durable \
     'disk->owes = true;' ''
+mutant 1 "a restarted leader releases its last process" "one leader" hello \
+    ' && !core->disk.may_have_led' ''
+mutant 1 "a directory says that each process has released" "one leader" hello \
+    'lease_has_ended(core) ?' 'true ?'
+mutant 1 "a promise to the last process lets the next one lead" "one leader" promises \
+    'is_for_last_process ? NOBODY : holder' 'holder'
+mutant 1 "the promises of a crashed leader are outdated" "one leader" promises \
+    ' && !(is_named && may_release)' ''
+mutant 1 "the promises of an equal log are outdated" "one leader" promises \
+    'log_term < source' 'log_term <= source'
+export REPLICA_TRIAL=4
+mutant 1 "a directory forgets the holder" "handover" durable \
+    'HELLO_BOUNDS) || !hello_has(hello, HELLO_RELEASES)' 'HELLO_BOUNDS) || true'
+mutant 1 "outdated promises are inherited" "handover" promises \
+    'return is_regular &&' 'return false &&'
+mutant 1 "an earlier holder loses its name" "handover" promises \
+    'if (lease->former_ns <= now_ns)' 'if (true)'
+mutant 1 "a holder that closes gets promises" "handover" lease \
+    'lease->is_idle = lease->vacant' 'lease->is_idle = false'
+REPLICA_TRIAL=3
+mutant 1 "the leader is the first donor" "slow state" fetch \
+    'leader != NULL && others_were_tried' 'leader != NULL'
+mutant 1 "a donor that was given up is never asked again" "slow state" fetch \
+    '	donor_switch(core, now_ns);' ''
+mutant 1 "the next donor begins before its asker has switched" "slow state" offer \
+    ' && !health_askers_may_switch(core, now_ns)' ''
+unset REPLICA_TRIAL
 rare=yes
 mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable \
     'most(core->promised, stored.term_max)' '0'

@@ -155,7 +155,8 @@ donor_choose(const struct core *core, const struct verdict *verdict)
 	const struct hello *last = round_hello(round, core->fetch.donor);
 	const struct hello *able[REPLICA_COUNT_MAX], *leader = NULL;
 	enum fitness best = FIT_FAILED;
-	uint64_t count = 0, turn;
+	uint64_t count = 0, synced_count = 0;
+	bool others_were_tried;
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (election_is_synced(verdict, round->hello[i]))
@@ -165,7 +166,10 @@ donor_choose(const struct core *core, const struct verdict *verdict)
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
-		if (!election_is_synced(verdict, hello) || donor_fitness(hello) != best)
+		if (!election_is_synced(verdict, hello))
+			continue;
+		synced_count++;
+		if (donor_fitness(hello) != best)
 			continue;
 		if (hello->id == core->lease.holder)
 			leader = hello;
@@ -173,10 +177,10 @@ donor_choose(const struct core *core, const struct verdict *verdict)
 			able[count++] = hello;
 	}
 	assert(count > 0 || leader != NULL);
-	if (count == 0)
+	others_were_tried = core->fetch.turn % synced_count == synced_count - 1;
+	if (count == 0 || (leader != NULL && others_were_tried))
 		return leader;
-	turn = core->fetch.turn % (count + (leader != NULL));
-	return turn == count ? leader : able[(core->settings.id + turn) % count];
+	return able[(core->settings.id + core->fetch.turn % synced_count) % count];
 }
 
 void
