@@ -214,13 +214,14 @@ mutant 53 "a replica that returns keeps the commands that only it has" "$lost" f
 mutant 1 "a command that was sent is reported as not applied" "outcome" requests \
     'request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED' 'REPLICA_NOT_APPLIED'
 mutant 2 "a barrier ends before the commands in front of it" "real time" requests \
-    '	} else if (core->status_changed) {' '	} else if (core->requests.unsent != NULL
+    '	} else if (changed_is_next(core, now_ns)) {' \
+    '	} else if (core->requests.unsent != NULL
 	    && core->requests.unsent == STAILQ_FIRST(&core->requests.open)
 	    && core->requests.unsent->head.len == WIRE_BARRIER) {
 		core->requests.unsent = STAILQ_NEXT(core->requests.unsent, link);
 		request_finish(core, &core->requests.open, job);
 		job->outcome = REPLICA_APPLIED;
-	} else if (core->status_changed) {'
+	} else if (changed_is_next(core, now_ns)) {'
 mutant 3 "a snapshot claims the commands that were not applied yet" "$lost" requests \
     'snapshot.index = core->applied' 'snapshot.index = core->commit'
 mutant 3 "a draft counts without its sums" "snapshot" fetch \
@@ -325,6 +326,10 @@ mutant 1 "a donor that was given up is never asked again" "slow state" fetch \
 mutant 1 "the next donor begins before its asker has switched" "slow state" offer \
     ' && !health_askers_may_switch(core, now_ns)' ''
 unset REPLICA_TRIAL
+export REPLICA_SLOW_STATE=yes
+mutant 1 "a slow changed() always goes first" "progress" requests \
+    '(is_urgent || !yields)' 'true'
+unset REPLICA_SLOW_STATE
 rare=yes
 mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable \
     'most(core->promised, stored.term_max)' '0'

@@ -285,6 +285,8 @@ job_end(struct process *p)
 {
 	if (p->job.kind == JOB_CHANGED && p->lead == LEAD_ENDING)
 		lead_end(p);
+	if (p->job.kind == JOB_CHANGED)
+		NEW_OR_RELEASED(core_changed_took(&p->core, p->changed_ns, clock_of(p)), (void) 0);
 	core_job_end(&p->core, &p->job, job_fails(p));
 }
 
@@ -353,12 +355,18 @@ request_submit(struct process *p, bool reads, uint64_t timeout_ns)
 	p->wake_ns = 0;
 }
 
-static void
-request_make(struct process *p)
+/* False: it has made none. */
+static bool
+requests_make(struct process *p)
 {
-	const bool reads = below(4) == 0;
+	bool has_made = false;
 
-	request_submit(p, reads, below(2) == 0 ? NEVER : some_time_ns() - run.now_ns);
+	for (; run.load > 0 && p->open_count < 8 && below(run.load) == 0; has_made = true) {
+		const bool reads = below(4) == 0;
+
+		request_submit(p, reads, below(2) == 0 ? NEVER : some_time_ns() - run.now_ns);
+	}
+	return has_made;
 }
 
 static bool
@@ -370,6 +378,8 @@ job_is_slow(const struct process *p)
 static uint64_t
 job_time_ns(const struct process *p)
 {
+	if (p->job.kind == JOB_CHANGED)
+		return p->changed_ns;
 	return job_is_slow(p) ? p->apply_ns : p->job.kind == JOB_RESTORE ? p->restore_ns : 0;
 }
 
@@ -395,6 +405,9 @@ program_step(struct process *p)
 		p->making = false;
 		busy = true;
 	}
+	/* Other threads of the program submit requests during a slow changed(). */
+	if (p->in_job && p->job.kind == JOB_CHANGED && p->changed_ns != 0)
+		(void) requests_make(p);
 	if (run.now_ns < p->slow_ns || is_blocked(p))
 		return busy;
 	if (p->in_job && job_is_slow(p))
@@ -423,9 +436,7 @@ program_step(struct process *p)
 		skip_count += core_skip(&p->core, p->core.failed - 1) == CS_OK;
 		busy = true;
 	}
-	for (; run.load > 0 && p->open_count < 8 && below(run.load) == 0; busy = true)
-		request_make(p);
-	return busy;
+	return requests_make(p) || busy;
 }
 
 /* Beside old replicas a closed one counts as lost.  Spares might begin anew. */

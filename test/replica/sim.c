@@ -18,7 +18,7 @@
  *
  * In one of 16 seeds, or in all with REPLICA_SLOW, apply() is slow in some programs during the
  * faults, and the flood of overload.c follows.  In one of 17, or in all with REPLICA_SLOW_STATE,
- * snapshot() and restore() take up to four leases, until the replicas have worked again.
+ * snapshot(), restore() and changed() take up to four leases, until the replicas have worked again.
  *
  * In one of three seeds, or in all with REPLICA_NODES, the count is that of the nodes, and most
  * of these have several replicas on a node.  In some of them programs start with the library of
@@ -256,7 +256,7 @@ run_finish(bool floods, enum trial trial)
 	if (!works)
 		return run.failure != NULL ? run.failure : hang_name();
 	EACH(p)
-		p->snapshot_ns = p->restore_ns = 0;
+		p->snapshot_ns = p->restore_ns = p->changed_ns = 0;
 	CHECKED("all requests end, and the states agree");
 	if (!replicas_agree())
 		return "progress: a request stays open, or the states differ";
@@ -342,6 +342,7 @@ processes_draw(bool shares_nodes, bool is_slow, bool has_slow_state)
 		p->apply_ns = is_slow && below(2) == 0 ? MS_NS << below(6) : 0;
 		p->snapshot_ns = has_slow_state ? below(4 * LEASE_NS) : 0;
 		p->restore_ns = has_slow_state ? below(4 * LEASE_NS) : 0;
+		p->changed_ns = has_slow_state && below(2) == 0 ? below(4 * LEASE_NS) : 0;
 	}
 }
 

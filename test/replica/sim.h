@@ -60,7 +60,7 @@ struct process {
 	bool knows_bad, disk_hangs;
 	uint64_t apply_ns;		/* each command takes so long */
 	uint64_t snapshot_ns;		/* not 0: a snapshot stops the program for so long */
-	uint64_t restore_ns;		/* and a restore */
+	uint64_t restore_ns, changed_ns;	/* and these callbacks */
 	enum { DISK_IDLE, DISK_TAKEN, DISK_WRITTEN } writing;
 	uint64_t disk_ns, birth;
 	struct store store;

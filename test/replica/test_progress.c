@@ -101,7 +101,7 @@ founder_does_not_dispatch(void)
 	check(acknowledges(1) && says(&nodes[0], "is ready"), "the start goes on when it does");
 }
 
-/* The replica that restores has the best log and answers first, so the round would choose it. */
+/* The replica that restores has the elected log and answers first, so a round would choose it. */
 static void
 joiner_does_not_dispatch(void)
 {
@@ -111,9 +111,7 @@ joiner_does_not_dispatch(void)
 	meet("012", true);
 	time_pass(3000, true);
 	check(says(&nodes[0], "does not dispatch"), "its status says so");
-	core_resign(&nodes[1].core);
-	core_resign(&nodes[2].core);
-	meet("012", true);
+	core_resign(&nodes[nodes[1].core.status.leader_nodeid - 1].core);
 	time_pass(2 * LEASE_MS, true);
 	check(nodes[1].core.status.leader_nodeid > 1, "another replica leads");
 	check(acknowledges(1), "the others go on");

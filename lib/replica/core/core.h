@@ -423,6 +423,9 @@ struct core {
 	bool wait_alarms;		/* the log gets the reason */
 	struct replica_status status;
 	bool status_changed;
+	bool stall_changed;		/* only the warning of a stall has begun or ended */
+	const char *why_told;		/* `why` at the last JOB_CHANGED */
+	uint64_t changed_again_ns;	/* until then other jobs go before JOB_CHANGED */
 };
 
 struct job {
@@ -514,6 +517,8 @@ bool core_job(struct core *core, struct job *job, uint64_t now_ns);
 void core_job_end(struct core *core, struct job *job, bool failed);
 /* So long has the program taken for the commands of some jobs.  Barriers do not count. */
 void core_worked(struct core *core, uint64_t command_count, uint64_t took_ns);
+/* So long has it taken for a JOB_CHANGED that has just ended. */
+void core_changed_took(struct core *core, uint64_t took_ns, uint64_t now_ns);
 /* The result of JOB_SNAPSHOT, at any later time.  snapshot_free() gets `data`; NULL: failure. */
 void core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns);
 /* The result of JOB_DIGEST, before core_job_end().  Without this call there is none. */

@@ -70,10 +70,16 @@ core_notice_waive(struct core *core)
 	lease_release(core);
 }
 
+bool
+lease_notice_is_due(const struct core *core)
+{
+	return core->lease.notice == NOTICE_OWED && core->status.leader_until_ns == 0;
+}
+
 void
 lease_notice_begin(struct core *core)
 {
-	if (core->lease.notice == NOTICE_OWED && core->status.leader_until_ns == 0)
+	if (lease_notice_is_due(core))
 		core->lease.notice = NOTICE_RUNS;
 }
 

@@ -229,6 +229,8 @@ void promises_inherit(struct core *core, const struct verdict *verdict, const st
 /* The program has stopped leading for good, and knows it. */
 bool lease_has_ended(const struct core *core);
 bool lease_is_declined(const struct core *core);
+/* The lead has ended, and the program has not been told. */
+bool lease_notice_is_due(const struct core *core);
 /* At the start and the end of JOB_CHANGED. */
 void lease_notice_begin(struct core *core);
 void lease_notice_end(struct core *core);

@@ -168,16 +168,38 @@ digest_is_due(const struct core *core)
 }
 
 /* A command that fails would leave half of its change in the snapshot that the store awaits. */
-bool
-core_has_job(const struct core *core)
+static bool
+state_has_job(const struct core *core)
 {
-	if (core->status_changed || !STAILQ_EMPTY(&core->requests.ended))
-		return true;
 	if ((core->stopped && !core->holds) || core->disk.snapshot_due)
 		return false;
 	return core->restoring == RESTORE_DUE || core->offer.state == OFFER_WANTED
 	    || (core->failed == 0 && core->restoring != RESTORE_OWN && !core->disk.replaced
 	    && (core->applied < core->commit || digest_is_due(core)));
+}
+
+bool
+core_has_job(const struct core *core)
+{
+	return core->status_changed || core->stall_changed || !STAILQ_EMPTY(&core->requests.ended)
+	    || state_has_job(core);
+}
+
+void
+core_changed_took(struct core *core, uint64_t took_ns, uint64_t now_ns)
+{
+	core->changed_again_ns = now_ns + took_ns;
+}
+
+/* A slow changed() delays commands, which changes the status again.  So the other jobs get as much
+ * time as its last call took.  Only a stop and the loss of the lead cannot wait. */
+static bool
+changed_is_next(const struct core *core, uint64_t now_ns)
+{
+	const bool is_urgent = core->stopped || lease_notice_is_due(core);
+	const bool yields = now_ns < core->changed_again_ns && state_has_job(core);
+
+	return (core->status_changed || core->stall_changed) && (is_urgent || !yields);
 }
 
 bool
@@ -197,9 +219,10 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 	*job = (struct job) { .kind = JOB_DONE };
 	if (!STAILQ_EMPTY(&core->requests.ended)) {
 		request_finish(core, &core->requests.ended, job);
-	} else if (core->status_changed) {
+	} else if (changed_is_next(core, now_ns)) {
 		job->kind = JOB_CHANGED;
-		core->status_changed = false;
+		core->status_changed = core->stall_changed = false;
+		core->why_told = core->why;
 		lease_notice_begin(core);
 	} else if (core->restoring == RESTORE_DUE) {
 		job->kind = JOB_RESTORE;

@@ -304,9 +304,7 @@ ready_explain(const struct core *core)
 {
 	struct why why = { REPLICA_READY, why_ready, (uint64_t) core->disk.compaction_error, true };
 
-	if (core->why_warned[0] != '\0')
-		why.text = core->why_warned;
-	else if (core->lease.stalled)
+	if (core->lease.stalled)
 		why.text = why_stalled;
 	else if (core->check.disputed)
 		why.text = "The replica is ready, but the digests differ, and none has a majority. "
@@ -315,6 +313,8 @@ ready_explain(const struct core *core)
 	else if (core->disk.compaction_error != 0)
 		why.text = "The replica is ready, but its directory cannot be compacted: $. It "
 		    "goes on until the disk is full.";
+	else if (core->why_warned[0] != '\0')
+		why.text = core->why_warned;
 	else if (core->offer.has_failed)
 		why.text = "The replica is ready, but the callback snapshot has failed. Backups, "
 		    "new replicas and the compaction of a directory need it.";
@@ -491,7 +491,10 @@ status_tick(struct core *core, uint64_t now_ns)
 	const uint32_t leader_nodeid = leads ? status->nodeid : follows ? lease->leader_nodeid : 0;
 	const uint32_t count = core->origin != 0 ? (uint32_t) most(voters->size, voters->count)
 	    : core->count;
-	const bool changed = is_new || status->term != lease->term
+	/* A slow changed() causes the warning why_stalled, and its return ends that. */
+	const bool is_stall_news = is_new && state == status->state
+	    && (why.text == why_stalled || core->why == why_stalled);
+	const bool changed = (is_new && !is_stall_news) || status->term != lease->term
 	    || status->leader_nodeid != leader_nodeid || (status->leader_until_ns != 0) != leads
 	    || status->failed != core->failed || (status->durable != 0) != core->is_durable
 	    || status->lowest_version != core->lowest_version || status->count != count;
@@ -511,8 +514,10 @@ status_tick(struct core *core, uint64_t now_ns)
 	status->durable_from = core->is_durable ? core->electorate.durable_from - 1 : 0;
 	status->failed = core->failed;
 	status->lowest_version = core->lowest_version;
-	if (changed) {
-		core->status_changed = true;
+	core->status_changed |= changed;
+	if (is_stall_news)
+		core->stall_changed = why.text != core->why_told;
+	if (changed || is_new) {
 		core->why = why.text;
 		core->why_number = why.number;
 		reason_print(core, &why);

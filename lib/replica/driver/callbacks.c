@@ -113,6 +113,8 @@ batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
 		core_job_end(&replica->core, &jobs[i],
 		    jobs[i].kind == JOB_CHANGED ? i >= called : i >= good && good < called);
 	core_worked(&replica->core, command_count, *now_ns - begin_ns);
+	if (jobs[count - 1].kind == JOB_CHANGED)
+		core_changed_took(&replica->core, *now_ns - begin_ns, *now_ns);
 	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->mute)
 		snapshot_make(replica);
 	else if (jobs[count - 1].kind == JOB_SNAPSHOT)
