@@ -118,6 +118,27 @@ joiner_does_not_dispatch(void)
 }
 
 static void
+joiner_is_in_changed(void)
+{
+	struct node *node = &nodes[0];
+	struct job job;
+
+	scene_begin("a slow changed() delays a restore", "");
+	node_wipe(node);
+	node->hangs = true;
+	meet("012", true);
+	check(core_job(&node->core, &job, now_ns) && job.kind == JOB_CHANGED, "the call begins");
+	time_pass(5000, true);
+	check(!says(node, "dispatch"), "the status does not blame the dispatch");
+	time_pass(6000, true);
+	check(says(node, "changed of this replica hangs"), "after 10 s it names the callback");
+	core_job_end(&node->core, &job, false);
+	core_changed_took(&node->core, 11 * SEC_NS, now_ns);
+	check(core_job(&node->core, &job, now_ns) && job.kind == JOB_RESTORE, "restore() is next");
+	core_job_end(&node->core, &job, false);
+}
+
+static void
 wiped_and_absent(void)
 {
 	scene_begin("one replica is wiped, and one is off", "");
@@ -156,6 +177,7 @@ main(void)
 	restart_snapshot_fails();
 	founder_does_not_dispatch();
 	joiner_does_not_dispatch();
+	joiner_is_in_changed();
 	wiped_and_absent();
 	warning_changes();
 	printf("1..%d\n", count);

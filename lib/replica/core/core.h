@@ -295,6 +295,7 @@ struct health {
 	uint64_t view_ns, late_ns;	/* until the second one a late member may have the turn */
 	uint64_t offered_ns;		/* another voter has completed a snapshot; 0: none has */
 	uint64_t due_ns;		/* since then a snapshot or restore awaits a dispatch */
+	bool in_changed;		/* JOB_CHANGED runs, so the program does dispatch */
 };
 
 struct recent {

@@ -36,10 +36,11 @@ health_flags(const struct core *core)
 	const struct health *health = &core->health;
 	const bool offers = core->offer.state == OFFER_MADE && !core->offer.snapshot.failed
 	    && core->failed == 0;
+	const uint64_t limit_ns = health->in_changed ? PROGRAM_HANG_NS : DISPATCH_NS;
 
 	return health->hangs | claims_find(core) | (core->failed != 0 ? HEALTH_FAILED : 0)
 	    | (offers ? HEALTH_OFFERS : 0)
-	    | (has_lasted(health, health->due_ns, DISPATCH_NS) ? HEALTH_NO_DISPATCH : 0);
+	    | (has_lasted(health, health->due_ns, limit_ns) ? HEALTH_NO_DISPATCH : 0);
 }
 
 /* A program that returns after the timeout may just dispatch rarely, and could then never use the
@@ -76,7 +77,7 @@ program_probe(struct core *core, uint64_t now_ns)
 	health->unresponsive = has_lasted(health, health->probe_ns, limit_ns);
 }
 
-/* A restore may first wait for the store, and both wait for a callback that is known to run. */
+/* A restore may first wait for the store, and both wait for other work on the state. */
 static void
 dispatch_watch(struct core *core, uint64_t now_ns)
 {

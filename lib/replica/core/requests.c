@@ -223,6 +223,7 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 		job->kind = JOB_CHANGED;
 		core->status_changed = core->stall_changed = false;
 		core->why_told = core->why;
+		core->health.in_changed = true;
 		lease_notice_begin(core);
 	} else if (core->restoring == RESTORE_DUE) {
 		job->kind = JOB_RESTORE;
@@ -256,6 +257,7 @@ void
 core_job_end(struct core *core, struct job *job, bool failed)
 {
 	core->lease.busy_ns = 0;
+	core->health.in_changed &= job->kind != JOB_CHANGED;
 	health_dispatched(core);
 	if (job->kind == JOB_APPLY) {
 		assert(core->applying > 0);

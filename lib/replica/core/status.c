@@ -362,12 +362,13 @@ fetch_explain(const struct core *core)
 	const struct voter *idle = health_find(core, HEALTH_NO_DISPATCH);
 
 	if ((health_flags(core) & HEALTH_NO_DISPATCH) != 0) {
-		why.text = "The program of this replica does not dispatch. The replica needs its "
+		why.text = core->health.in_changed ? "The callback changed of this replica hangs."
+		    : "The program of this replica does not dispatch. The replica needs its "
 		    "callback snapshot or restore, which replica_dispatch() runs.";
 		why.alarms = true;
 	} else if (fetches && idle != NULL && idle->id == core->fetch.donor) {
 		why.text = "The replica waits for the state, because the program on node # does "
-		    "not dispatch.";
+		    "not dispatch, or hangs in a callback.";
 		why.number = idle->nodeid;
 	} else if (!fetches && loads) {
 		why.text = "The replica restores the snapshot of its directory.";
