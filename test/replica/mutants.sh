@@ -36,11 +36,24 @@ finder_works()		# SEED RULE
 	[ "$1" = - ] || "$work/$driver/healthy" "$1" "${seed_count:-1}" > /dev/null
 }
 
+# A mutant may break other rules too, so the search goes on behind such a seed.
+finder_search()		# RULE
+{
+	first=1
+	for _ in $(seq 50); do
+		is_found "$work/run" "$1" "$first" 50000 && return
+		first=$(echo "$said" | sed -n 's/^seed \([0-9]*\):.*/\1/p')
+		[ -n "$first" ] || return 1
+		first=$((first + 1))
+	done
+	return 1
+}
+
 mutant_is_found()	# SEED RULE
 {
 	finder_works "$1" "$2" && return
 	note "The finder $1 of the next mutant is stale.  REPLICA_MUTANTS=search prints a new one."
-	[ "${REPLICA_MUTANTS-}" != all ] && is_found "$work/run" "$2" 1 50000
+	[ "${REPLICA_MUTANTS-}" != all ] && finder_search "$2"
 }
 
 mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
@@ -299,8 +312,6 @@ mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress"
     'return files->sync(files->context, NULL);' 'return 0;'
 mutant 1 "a restart forgets the promises to the leader" "one leader" durable \
     'disk->owes = true;' ''
-mutant 1 "a restarted leader releases its last process" "one leader" hello \
-    ' && !core->disk.may_have_led' ''
 mutant 1 "a directory says that each process has released" "one leader" hello \
     'lease_has_ended(core) ?' 'true ?'
 mutant 1 "a promise to the last process lets the next one lead" "one leader" promises \
@@ -310,7 +321,11 @@ mutant 1 "the promises of a crashed leader are outdated" "one leader" promises \
 mutant 1 "the promises of an equal log are outdated" "one leader" promises \
     'log_term < source' 'log_term <= source'
 export REPLICA_TRIAL=4
-mutant 1 "a directory forgets the holder" "handover" durable \
+mutant 1 "a restarted leader releases its last process" "one leader" hello \
+    ' && !core->disk.may_have_led' ''
+mutant 1 "a directory forgets the holder" "handover" hello \
+    'HELLO_BOUNDS | (' '('
+mutant 1 "a directory forgets the release" "handover" durable \
     'HELLO_BOUNDS) || !hello_has(hello, HELLO_RELEASES)' 'HELLO_BOUNDS) || true'
 mutant 1 "outdated promises are inherited" "handover" promises \
     'return is_regular &&' 'return false &&'

@@ -447,16 +447,18 @@ process_may_close(const struct process *p)
 	    && run.count > 1) || process_may_end(p);
 }
 
-/* The library writes what is left before it ends, unless the disk is too slow. */
-static void
-disk_flush(struct process *p)
+#ifdef WIRE_RUNS
+/* Before it ends, the library lets changed() run and writes what is left, unless the disk hangs. */
+static bool
+close_has_work(const struct process *p)
 {
-	const bool is_ready = p->on_disk && p->writing == DISK_IDLE && !p->disk_hangs;
-	const bool may_fail = p->disk.calls_left != 0 || p->disk.failed;
+	const bool is_unsynced = p->on_disk && p->core.disk.synced_serial < p->core.disk.serial;
+	const bool can_sync = !p->disk_hangs && run.now_ns >= p->disk_ns && p->core.origin != 0
+	    && p->core.restoring == RESTORE_NONE;
 
-	if (is_ready && !may_fail && store_take(&p->store, &p->core, clock_of(p)))
-		store_write(&p->store);
+	return p->core.lease.awaits_notice || (is_unsynced && can_sync);
 }
+#endif
 
 /* The program waits until it may leave without a loss, so no close may need an operator.  An empty
  * founder that goes away unnoticed is lost for the first start. */
@@ -466,13 +468,14 @@ close_observe(struct process *p)
 	NEW_OR_RELEASED(p->core.close.state = close_is_leaving(&p->core) ? CLOSE_LEAVING
 	    : CLOSE_BEGUN, p->core.close.done = false);
 	p->wake_ns = 0;
+	if (NEW_OR_RELEASED(close_has_work(p), false))
+		return;
 	if (p->core.close.result != REPLICA_CLOSED_KEPT || !process_may_close(p)
 	    || (!run.founded && p->core.origin == 0
 	    && (!p->core.view.active || p->core.view.counts_me)))
 		return;
 	trace(p, "The replica has closed.");
 	close_count++;
-	disk_flush(p);
 	process_end(p);
 }
 

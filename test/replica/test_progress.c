@@ -101,20 +101,22 @@ founder_does_not_dispatch(void)
 	check(acknowledges(1) && says(&nodes[0], "is ready"), "the start goes on when it does");
 }
 
-/* The replica that restores has the elected log and answers first, so a round would choose it. */
+/* The new replica has the elected log and answers right after the leader, so a round would choose
+ * it as the next one. */
 static void
 joiner_does_not_dispatch(void)
 {
 	scene_begin("a new replica does not dispatch", "");
-	node_wipe(&nodes[0]);
-	nodes[0].hangs = true;
+	node_wipe(&nodes[1]);
+	nodes[1].hangs = true;
 	meet("012", true);
 	time_pass(3000, true);
-	check(says(&nodes[0], "does not dispatch"), "its status says so");
-	core_resign(&nodes[nodes[1].core.status.leader_nodeid - 1].core);
-	time_pass(2 * LEASE_MS, true);
-	check(nodes[1].core.status.leader_nodeid > 1, "another replica leads");
-	check(acknowledges(1), "the others go on");
+	check(says(&nodes[1], "does not dispatch"), "its status says so");
+	check(nodes[2].core.status.leader_nodeid == 1, "the leader stays");
+	core_resign(&nodes[0].core);
+	time_pass(100, true);
+	check(nodes[2].core.status.leader_nodeid == 3, "a working replica is the next leader");
+	check(acknowledges(2), "the others go on");
 }
 
 static void

@@ -309,6 +309,25 @@ deployment_await(uint64_t gap_max_ns)
 	} while (!deployment_is_done() && run.failure == NULL);
 }
 
+static void
+program_stop(struct process *p)
+{
+	program_close(p);
+	for (int i = 0; i < REPAIR_STEPS && p->alive; i++)
+		step();
+	p->back_ns = NEVER;
+}
+
+/* In turn, the last ones close without a quorum, and so can tell nobody of their release. */
+static void
+programs_stop(bool in_turn, uint64_t first)
+{
+	for (uint32_t i = 0; i < run.count; i++)
+		(in_turn ? program_stop : program_close)(&processes[(first + i) % run.count]);
+	for (uint32_t i = 0; i < run.count && in_turn; i++)
+		processes[i].back_ns = some_time_ns();
+}
+
 /* A voter misses a handover, and returns while the leader that it knew is away. */
 static void
 handover_miss(struct process *voter)
@@ -317,10 +336,7 @@ handover_miss(struct process *voter)
 
 	process_end(voter);
 	voter->back_ns = NEVER;
-	program_close(first);
-	for (int i = 0; i < REPAIR_STEPS && first->alive; i++)
-		step();
-	first->back_ns = NEVER;
+	program_stop(first);
 	voter->back_ns = 0;
 	deployment_await(GAP_NS);
 	if (run.failure == NULL) {
@@ -328,6 +344,23 @@ handover_miss(struct process *voter)
 		deployment_await(GAP_NS);
 	}
 	first->back_ns = 0;
+}
+
+/* A voter with a slow disk becomes the leader, and is killed before its directory knows that. */
+static void
+unsynced_leader_kill(struct process *voter)
+{
+	voter->disk_ns = NEVER;
+	for (uint32_t i = 0; i < run.count && !leads(voter) && leader_find() != NULL; i++) {
+		struct process *leader = leader_find();
+
+		core_resign(&leader->core);
+		lead_give_up(leader, true);
+		trial_wait(LEASE_NS, STEP_NS);
+	}
+	trace(voter, "The process ends.");
+	process_end(voter);
+	voter->disk_ns = 0;
 }
 
 /* Voters close or are killed, and leaders close.  The checker of the history finds two leaders. */
@@ -346,8 +379,7 @@ handover_trial(void)
 		const bool stops_all = kind == 0 && run.durable;
 
 		if (stops_all)
-			EACH(q)
-				program_close(q);
+			programs_stop(below(2) == 0, (uint64_t) (p - processes));
 		else if (leads(p) || kind < 3)
 			program_close(p);
 		else if (kind == 3 && run.count >= 5)
@@ -355,6 +387,10 @@ handover_trial(void)
 		else
 			process_end(p);
 		deployment_await(stops_all ? 2 * GAP_NS : GAP_NS);
+	}
+	if (run.durable && run.failure == NULL) {
+		unsynced_leader_kill(&processes[below(run.count)]);
+		deployment_await(LONG_LEASE_NS + GAP_NS);
 	}
 	lease_set(LEASE_NS);
 	run.load = 0;
