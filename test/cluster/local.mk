@@ -87,6 +87,10 @@ cluster_tests += test/cluster/replica_load.test
 EXTRA_DIST += python/tests/flood.py
 cluster_tests += test/cluster/replica_crash.test
 cluster_tests += test/cluster/replica_lead.test
+cluster_tests += test/cluster/replica_table.test
+EXTRA_DIST += test/cluster/replica_table.py test/cluster/replica_table_cases.py \
+	test/cluster/replica_table_cells.py test/cluster/replica_table_faults.py \
+	test/cluster/replica_table_group.py test/replica/worker.py
 EXTRA_DIST += python/tests/candidate.py python/tests/under_gevent.py test/support/gevent.sh
 check_PROGRAMS += test/cluster/candidate
 test_cluster_candidate_SOURCES = test/cluster/candidate.c

@@ -19,7 +19,11 @@
  *			submitted, or the replica will `resign`
  *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, `hang`,
  *			`exit` or `_exit`
- *	-W		the option wait_if_lost
+ *	-F FILE		names a callback and its fault, which can change at any time: `slow`,
+ *			`failing`, `raising` (which aborts), `exiting`, or `waiting` for a change
+ *	-i FILE		makes no requests while this file exists
+ *	-D		never dispatches
+ *	-W, -C		the options wait_if_lost and changed_on_close
  *	-S		SAM restarts the program
  *	-q		reports no progress, and sleeps until the library has a callback
  *	-x		is no replica, but sends something else to their group
@@ -45,6 +49,8 @@
 #define WINDOW_MAX	65536
 #define WAIT_US_MAX	100000
 #define MS		UINT64_C(1000000)
+#define SLOW_S		3	/* more than two default leases */
+#define SLOW_APPLY_SHARE 64	/* A program could never catch up if all commands were slow. */
 
 struct slot {
 	struct command command;
@@ -52,6 +58,7 @@ struct slot {
 };
 
 static const char *name = "test", *failing = "", *fault = "", *crash = "";
+static const char *fault_path, *idle_path;
 static size_t window, command_bytes = 64, ballast_bytes, free_count;
 static int history = -1, timeout_ms = -1;
 static uint64_t pause_ns, measure_ns, next_ns, id, acknowledged, longest_ns, measured;
@@ -61,7 +68,7 @@ static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX], bad_slot;
 static uint32_t waits[WAIT_US_MAX + 1];
 static replica_handle_t handle;
 static volatile sig_atomic_t signalled[NSIG];
-static bool hangs, supervised, is_quiet;
+static bool hangs, supervised, is_quiet, never_dispatches;
 
 static void
 fact_write(enum fact_kind kind, struct command command, uint64_t end_ns, struct object result)
@@ -105,6 +112,43 @@ crash_make(void)
 	abort();
 }
 
+/* Returns the first letter of the fault that the file of -F has for this callback, or 0. */
+static char
+fault_read(const char *callback)
+{
+	FILE *file = fault_path != NULL ? fopen(fault_path, "re") : NULL;
+	char named[16], kind;
+	bool is_named;
+
+	if (file == NULL)
+		return 0;
+	is_named = fscanf(file, "%15s %c", named, &kind) == 2 && strcmp(named, callback) == 0;
+	(void) fclose(file);
+	return is_named ? kind : 0;
+}
+
+static bool
+callback_fails(const char *callback)
+{
+	static unsigned int slow_count;
+	char kind = fault_read(callback);
+
+	if (kind == 'w')
+		printf("0 waiting %s\n", callback);
+	for (; kind == 'w'; kind = fault_read(callback))
+		(void) usleep(10000);
+	if (kind == 0)
+		return false;
+	printf("0 fault %s\n", callback);
+	if (kind == 's' && (callback[0] != 'a' || slow_count++ % SLOW_APPLY_SHARE == 0))
+		(void) sleep(SLOW_S);
+	if (kind == 'r')
+		abort();
+	if (kind == 'e')
+		exit(1);
+	return kind == 'f';
+}
+
 static int
 apply(void *context, const void *data, size_t len, void *request)
 {
@@ -113,7 +157,7 @@ apply(void *context, const void *data, size_t len, void *request)
 	(void) context, (void) request;
 	if (len < sizeof command && crash[0] != '\0')
 		crash_make();
-	if (len < sizeof command || failing[0] == 'a')
+	if (len < sizeof command || failing[0] == 'a' || callback_fails("apply"))
 		return -1;
 	if (hangs)
 		(void) sleep(300);
@@ -144,7 +188,7 @@ snapshot(void *context, int fd)
 		(void) sleep(300);
 	}
 	words_copy(&saved, &object, sizeof saved);
-	if ((failing[0] == 's' && object.place > 0)
+	if ((failing[0] == 's' && object.place > 0) || callback_fails("snapshot")
 	    || write(fd, &saved, sizeof saved) != sizeof saved)
 		return -1;
 	for (size_t at = 0; object.place > 0 && at < ballast_bytes; at += 1 << 20)
@@ -159,7 +203,7 @@ restore(void *context, const void *data, size_t len)
 	uint64_t sum = 0;
 
 	(void) context;
-	if (len < sizeof object || failing[0] == 'r')
+	if (len < sizeof object || failing[0] == 'r' || callback_fails("restore"))
 		return -1;
 	words_copy(&object, data, sizeof object);
 	/* All workers begin with the same ballast, so the first snapshot leaves it out. */
@@ -178,8 +222,24 @@ static int
 digest(void *context, void *bytes)
 {
 	(void) context;
+	if (callback_fails("digest"))
+		return -1;
 	words_copy(bytes, &object, sizeof object);
 	return sizeof object;
+}
+
+/* Reports once that the last request before a pause has ended. */
+static bool
+requests_pause(void)
+{
+	static bool has_reported;
+	const bool pauses = idle_path != NULL && access(idle_path, F_OK) == 0;
+	const bool is_idle = pauses && free_count == window;
+
+	if (is_idle && !has_reported)
+		puts("0 idle");
+	has_reported = is_idle;
+	return pauses;
 }
 
 static void
@@ -187,7 +247,7 @@ requests_make(uint64_t now_ns)
 {
 	static union { struct command command; char bytes[REPLICA_COMMAND_MAX + 1]; } buffer;
 
-	while (free_count > 0 && now_ns >= next_ns) {
+	while (free_count > 0 && now_ns >= next_ns && !requests_pause()) {
 		struct slot *slot = free_slots[free_count - 1];
 		cs_error_t error;
 
@@ -245,6 +305,7 @@ changed(void *context, const struct replica_status *status)
 	    : status->leader_nodeid != 0 ? "follows" : "alone",
 	    status->term, status->count, status->durable, status->lowest_version, status->start,
 	    status->failed, status->stranger_pid, status->reason);
+	(void) callback_fails("changed");
 }
 
 static void
@@ -388,11 +449,12 @@ replica_run(void)
 int
 main(int argc, char **argv)
 {
+	static const char letters[] = "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:F:i:DSWCq";
 	const replica_callbacks_t callbacks = { apply, snapshot, restore, done, changed };
 	struct replica_options options = { 0 };
 	int option;
 
-	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:SWq")) != -1) {
+	while ((option = getopt(argc, argv, letters)) != -1) {
 		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
 
 		switch (option) {
@@ -414,6 +476,10 @@ main(int argc, char **argv)
 		case 'P': object.place = number; break;
 		case 'f': failing = optarg; break;
 		case 'k': crash = optarg; break;
+		case 'F': fault_path = optarg; break;
+		case 'i': idle_path = optarg; break;
+		case 'D': never_dispatches = true; break;
+		case 'C': options.changed_on_close = 1; break;
 		case 'S': supervised = true; break;
 		case 'W': options.wait_if_lost = 1; break;
 		case 'q': is_quiet = true; break;
@@ -438,5 +504,7 @@ main(int argc, char **argv)
 	(void) signal(SIGTERM, signal_note);
 	if (replica_initialize(&handle, name, &callbacks, &options, NULL) != CS_OK)
 		return 1;
+	while (never_dispatches && !signalled[SIGTERM])
+		(void) sleep(1);
 	return replica_run();
 }
