@@ -21,7 +21,7 @@ cs_error_t cmap_call_get(const struct cmap_calls *calls, const char *key, void *
 cs_error_t cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_value,
     size_t *ret_len, uint32_t *ret_type);
 /* Sets the key only if there are keys that begin with its first `prefix_len` characters; otherwise
- * CS_ERR_NOT_EXIST.  With 0, and in an older daemon, it is always set. */
+ * CS_ERR_NOT_EXIST.  With 0, it is always set. */
 cs_error_t cmap_call_set(const struct cmap_calls *calls, const char *key, size_t prefix_len,
     const void *value, size_t len, uint32_t type);
 cs_error_t cmap_call_delete(const struct cmap_calls *calls, const char *key);
@@ -29,7 +29,7 @@ cs_error_t cmap_call_delete(const struct cmap_calls *calls, const char *key);
  * CS_ERR_NOT_SUPPORTED: the daemon is older than this call. */
 cs_error_t cmap_call_delete_all(const struct cmap_calls *calls, const char *prefix);
 /* Creates an empty key, unless there are keys that begin with its first `prefix_len` characters:
- * CS_ERR_EXIST.  CS_ERR_NOT_SUPPORTED: the daemon is older than this call. */
+ * CS_ERR_EXIST. */
 cs_error_t cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_len);
 cs_error_t cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term);
 /* Also fetches the sum, and takes a binary value of four bytes for an integer. */

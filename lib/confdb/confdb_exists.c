@@ -108,14 +108,13 @@ confdb_object_mark(const struct confdb *confdb, const char *prefix, bool is_new)
 {
 	char mark[CONFDB_PATH_SIZE + 1];
 	const size_t len = strlen(prefix);
-	cs_error_t error = CS_ERR_NOT_SUPPORTED;
 
 	memcpy(mark, prefix, len);
 	memcpy(mark + len, CONFDB_MARK, sizeof CONFDB_MARK);
 	if (is_new)
-		error = cmap_call_create(&confdb->calls, mark, len);
-	return error != CS_ERR_NOT_SUPPORTED ? error :
-	    cmap_call_set(&confdb->calls, mark, /* prefix_len= */ 0, "", 0, CMAP_VALUETYPE_BINARY);
+		return cmap_call_create(&confdb->calls, mark, len);
+	return cmap_call_set(&confdb->calls, mark, /* prefix_len= */ 0, "", 0,
+	    CMAP_VALUETYPE_BINARY);
 }
 
 void

@@ -53,10 +53,7 @@ set(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
 
 	if (error != CS_OK)
 		return error;
-	error = confdb_prefix_check(confdb, place.object);
-	if (error == CS_OK)
-		error = confdb_value_set(confdb, place.key, value, value_len, type);
-	return confdb_error(error);
+	return confdb_error(confdb_value_set(confdb, place.key, value, value_len, type));
 }
 
 cs_error_t

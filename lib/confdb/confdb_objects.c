@@ -57,13 +57,14 @@ confdb_walk_get(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kin
 	return NULL;
 }
 
-/* Begins an iteration over `object`, or begins it again.  The caller holds the lock. */
+/* Begins an iteration over `object`, or begins it again.  If the object has been destroyed, the
+ * first step finds nothing.  The caller holds the lock. */
 static cs_error_t
-walk_start(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
+walk_begin(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
 {
 	struct confdb_walk *walk = confdb_walk_get(confdb, object, kind);
 	char prefix[CONFDB_PATH_SIZE];
-	cs_error_t error = confdb_object_prefix(confdb, object, prefix);
+	cs_error_t error = confdb_handle_prefix(confdb, object, prefix);
 
 	if (error != CS_OK)
 		return error;
@@ -77,6 +78,16 @@ walk_start(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kin
 	}
 	walk->passed[0] = '\0';
 	return cmap_cursor_begin(&walk->cursor, prefix);
+}
+
+/* The same for an object that must exist. */
+static cs_error_t
+walk_start(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
+{
+	char prefix[CONFDB_PATH_SIZE];
+	const cs_error_t error = confdb_object_prefix(confdb, object, prefix);
+
+	return error == CS_OK ? walk_begin(confdb, object, kind) : error;
 }
 
 void
@@ -137,6 +148,7 @@ walk_next_named(struct confdb *confdb, struct confdb_walk *walk, const char *nam
 		memcpy(walk->cursor.key, stem, (size_t) len + 1);
 		walk->passed[0] = '\0';
 		cmap_cursor_forget(&walk->cursor);
+		walk->cursor.wanted = 1;	/* Most names belong to one object. */
 	}
 	error = confdb_walk_next(confdb, walk);
 	if (error != CS_OK)
@@ -160,7 +172,7 @@ object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 	client_lock_reading(&confdb->lock);
 	walk = confdb_walk_get(confdb, parent, kind);
 	if (walk == NULL) {	/* the 1.x generation starts the iteration with the first call */
-		error = walk_start(confdb, parent, kind);
+		error = walk_begin(confdb, parent, kind);
 		walk = confdb_walk_get(confdb, parent, kind);
 	}
 	if (error == CS_OK && name != NULL)
@@ -273,15 +285,11 @@ confdb_object_iter_destroy(confdb_handle_t handle, hdb_handle_t parent_object_ha
 static cs_error_t
 object_begin(const struct confdb *confdb, const char *prefix, hdb_handle_t *ret_object)
 {
-	hdb_handle_t object;
-	cs_error_t error = confdb_prefix_check(confdb, prefix);
+	const hdb_handle_t object = confdb_object_handle(prefix);
+	cs_error_t error;
 
-	if (error != CS_ERR_ACCESS)
-		return error == CS_OK ? CS_ERR_EXIST : error;
-	object = confdb_object_handle(prefix);
 	if (object == 0)
 		return CS_ERR_NO_MEMORY;
-	/* Another program may have created it meanwhile. */
 	error = confdb_object_mark(confdb, prefix, /* is_new= */ true);
 	if (error == CS_OK)
 		*ret_object = object;

@@ -110,7 +110,7 @@ text_parse(const void *data, size_t len, uint32_t type, uint64_t *ret_number)
 	return integer_parse(type, text, 10, &number) && integer_store(type, number, ret_number);
 }
 
-/* The object must still exist, because another program may destroy it at the same time. */
+/* The daemon refuses the key if its object does not exist any more. */
 static cs_error_t
 value_store(const struct confdb *confdb, const char *key, const void *data, size_t len,
     uint32_t type)
@@ -146,18 +146,20 @@ cs_error_t
 confdb_value_set(const struct confdb *confdb, const char *key, const void *data, size_t len,
     confdb_value_types_t type)
 {
+	const bool may_keep_type = confdb_is_from_file(key) || type == CONFDB_VALUETYPE_ANY;
 	uint8_t none;
 	uint32_t present = 0, wanted;
 	size_t present_len;
-	cs_error_t error;
+	cs_error_t error = CS_OK;
 
 	if ((data == NULL && len > 0) || type > CONFDB_VALUETYPE_ANY)
 		return CS_ERR_INVALID_PARAM;
 	wanted = (uint32_t) type + CMAP_VALUETYPE_INT16;	/* Both have the same order. */
-	error = cmap_call_get(&confdb->calls, key, &none, 0, &present_len, &present);
+	if (may_keep_type)
+		error = cmap_call_get(&confdb->calls, key, &none, 0, &present_len, &present);
 	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
 		return error;
-	if (integer_size(present) > 0 && (confdb_is_from_file(key) || type == CONFDB_VALUETYPE_ANY))
+	if (integer_size(present) > 0)
 		return integer_set(confdb, key, present, data, len, wanted);
 	if (wanted == CMAP_VALUETYPE_BINARY
 	    && (present == CMAP_VALUETYPE_STRING || confdb_is_from_file(key)))

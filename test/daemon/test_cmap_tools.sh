@@ -393,7 +393,8 @@ saved.plain=c:\x5Cx41\x5Cx5C\x0a\n\x0
 END
 corosync-objctl -d saved
 
-# The work of -p for a key does not grow with the number of objects.
+# The work of -p for a key does not grow with the number of objects.  Each limit has room for 20
+# further requests: those for the key ship.at, and a scan that forgets the handles of ended objects.
 mkfifo "$dir/lines"
 corosync-objctl -p - < "$dir/lines" &
 loader=$!
@@ -409,12 +410,15 @@ seq -f 'many.o%.0f.key=1' 1000 >&4
 first=$(requests 1)
 seq -f 'many.o%.0f.key=2' 900 999 >&4
 second=$(requests 2)
-check "objctl -p finds an object without listing the others" [ $((second - first)) -le 900 ]
+check "objctl -p needs one request to find an object" [ $((second - first)) -le 320 ]
 seq -f 'many.o999.key%.0f=3' 100 >&4
 third=$(requests 3)
-check "objctl -p looks an object up once for its keys" [ $((third - second)) -le 400 ]
+check "objctl -p needs one request for each key of an object" [ $((third - second)) -le 120 ]
+seq -f 'many.new%.0f.key=4' 100 >&4
+fourth=$(requests 4)
+check "objctl -p needs eight requests for a key in a new object" [ $((fourth - third)) -le 820 ]
 corosync-objctl -d many ship
-check "objctl -p creates an object again that was deleted meanwhile" [ -n "$(requests 4)" ]
+check "objctl -p creates an object again that was deleted meanwhile" [ -n "$(requests 5)" ]
 exec 4>&-
 check "objctl -p has set all lines" wait "$loader"
 

@@ -411,6 +411,9 @@ no_object_expect(hdb_handle_t object)
 	ck_assert_int_eq(confdb_track_changes(confdb, object, 0), CS_ERR_ACCESS);
 	ck_assert_int_eq(confdb_object_create(confdb, object, "x", 1, &other), CS_ERR_ACCESS);
 	ck_assert_int_eq(confdb_key_create(confdb, object, "k", 1, "v", 1), CS_ERR_ACCESS);
+	ck_assert_int_eq(confdb_key_create_typed(confdb, object, "k", "v", 1,
+	    CONFDB_VALUETYPE_STRING), CS_ERR_ACCESS);
+	ck_assert_int_eq(confdb_object_find(confdb, object, "x", 1, &other), CS_ERR_ACCESS);
 	ck_assert_int_eq(confdb_key_delete(confdb, object, "k", 1, "", 0), CS_ERR_ACCESS);
 	ck_assert_int_eq(cmap_get_uint8(cmap, "shop.item./", &none), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(confdb_object_destroy(confdb, object), CS_ERR_ACCESS);

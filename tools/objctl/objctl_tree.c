@@ -77,10 +77,9 @@ cs_error_t
 child_find(confdb_handle_t confdb, hdb_handle_t parent, const char *name, size_t len,
     hdb_handle_t *ret_object)
 {
-	cs_error_t error = confdb_object_find_start(confdb, parent);
+	/* This also begins the search, and saves the request of confdb_object_find_start(). */
+	const cs_error_t error = confdb_object_find(confdb, parent, name, len, ret_object);
 
-	if (error == CS_OK)
-		error = confdb_object_find(confdb, parent, name, len, ret_object);
 	(void) confdb_object_find_destroy(confdb, parent);
 	return error;
 }

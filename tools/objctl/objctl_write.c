@@ -38,18 +38,14 @@ named_visit(confdb_handle_t confdb, hdb_handle_t parent, const char *path, size_
     size_t path_len, object_visitor visitor, void *data)
 {
 	hdb_handle_t child;
-	cs_error_t error = confdb_object_find_start(confdb, parent);
+	cs_error_t error;
 
-	while (error == CS_OK) {
-		error = confdb_object_find(confdb, parent, path, len, &child);
-		if (error != CS_OK)
-			break;
+	while ((error = confdb_object_find(confdb, parent, path, len, &child)) == CS_OK) {
 		error = len + 1 >= path_len ? visitor(confdb, child, data) :
 		    children_visit(confdb, child, path + len + 1, path_len - len - 1, visitor,
 		    data);
 		if (error != CS_ERR_ACCESS)
 			break;
-		error = CS_OK;
 	}
 	(void) confdb_object_find_destroy(confdb, parent);
 	return error;

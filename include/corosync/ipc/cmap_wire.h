@@ -36,7 +36,7 @@ enum cmap_wire_call {
 	 * meanwhile, as long as the connection makes no other call.  -> cmap_wire_value, bytes */
 	CMAP_CALL_GET = 1,
 	/* `argument`: type; then the value -> cmap_wire_reply.  `offset`: 0, or the length of a
-	 * prefix of the key.  CS_ERR_NOT_EXIST: no key begins with it.  Older daemons ignore it. */
+	 * prefix of the key.  CS_ERR_NOT_EXIST: no key begins with it. */
 	CMAP_CALL_SET = 2,
 	CMAP_CALL_DELETE = 3,	/* -> cmap_wire_reply */
 	/* `argument`: what is added, as a signed number -> cmap_wire_reply.  `offset` 1: a binary
