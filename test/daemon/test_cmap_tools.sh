@@ -391,6 +391,25 @@ check "objctl -p keeps backslashes that begin no escape of its output" \
 check "objctl -p keeps backslashes: output" printed << 'END'
 saved.plain=c:\x5Cx41\x5Cx5C\x0a\n\x0
 END
+corosync-objctl -w 'saved.space.first= a' 'saved.space.last=b ' 'saved.space.middle=c d' \
+    'saved.space.only= '
+corosync-objctl saved.space > "$dir/load"
+echo 'saved.space.typed = e ' >> "$dir/load"
+check "objctl -p with spaces at the ends of values" run 0 corosync-objctl -p "$dir/load"
+sed -n "s/.*warning: \\('.*'\\) sets the value without the spaces.*/\\1/p" "$dir/err" > "$dir/out"
+check "objctl -p warns of the saved spaces" diff - "$dir/out" << 'END'
+'saved.space.first= a'
+'saved.space.last=b '
+'saved.space.only= '
+END
+run 0 corosync-objctl saved.space
+check "objctl -p drops those spaces" printed << 'END'
+saved.space.first=a
+saved.space.last=b
+saved.space.middle=c d
+saved.space.only=
+saved.space.typed=e
+END
 corosync-objctl -d saved
 
 # The work of -p for a key does not grow with the number of objects.  Each limit has room for 20

@@ -224,6 +224,7 @@ line_load(cmap_handle_t cmap, char *line)
 static bool
 line_take(char *line, void *cmap)
 {
+	lines_trim(line);
 	return line_load(*(cmap_handle_t *) cmap, line) == EXIT_SUCCESS;
 }
 

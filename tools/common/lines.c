@@ -17,8 +17,6 @@ line_get(FILE *file, char line[LINE_BYTES_MAX + 1])
 
 	while ((c = getc(file)) > 0 && c != '\n' && c != '\r' && len < LINE_BYTES_MAX)
 		line[len++] = (char) c;
-	while (len > 0 && (line[len - 1] == ' ' || line[len - 1] == '\t'))
-		len--;
 	line[len] = '\0';
 	return c;
 }
@@ -47,4 +45,14 @@ lines_read(FILE *file, const char *path, bool (*take)(char *line, void *data), v
 			good = false;
 	} while (end != EOF);
 	return good;
+}
+
+void
+lines_trim(char *line)
+{
+	size_t len = strlen(line);
+
+	while (len > 0 && (line[len - 1] == ' ' || line[len - 1] == '\t'))
+		len--;
+	line[len] = '\0';
 }

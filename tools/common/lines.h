@@ -8,8 +8,10 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Calls `take` for each line that is neither empty nor a comment, without the blanks around it.  A
+/* Calls `take` for each line that is neither empty nor a comment, without the blanks before it.  A
  * line ends with LF, CR or both.  Returns false if `take` did so for a line, or after a message
  * about the file at `path`. */
 bool lines_read(FILE *file, const char *path, bool (*take)(char *line, void *data), void *data);
+/* Removes the blanks at the end of a line. */
+void lines_trim(char *line);
 #endif

@@ -268,11 +268,27 @@ spaces_drop(char *text)
 	end[1 + len] = '\0';
 }
 
+/* Whether the line may be this tool's output for a value that begins or ends with a space.  That
+ * output never has a blank before the equals sign. */
+static bool
+has_saved_spaces(const char *line)
+{
+	const char *equals = strchr(line, '=');
+
+	if (equals == NULL || equals == line || strchr(" \t", equals[-1]) != NULL)
+		return false;
+	return equals[1] == ' ' || line[strlen(line) - 1] == ' ';
+}
+
 static bool
 line_take(char *line, void *writer)
 {
 	char *value;
 
+	if (has_saved_spaces(line))
+		fprintf(stderr, "%s: warning: '%s' sets the value without the spaces at its ends; "
+		    "use -w to keep them\n", PROGRAM, line);
+	lines_trim(line);
 	spaces_drop(line);
 	value = strchr(line, '=');
 	value = value != NULL ? value + 1 : line + strlen(line);
