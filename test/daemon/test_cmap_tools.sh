@@ -429,17 +429,37 @@ seq -f 'many.o%.0f.key=1' 1000 >&4
 first=$(requests 1)
 seq -f 'many.o%.0f.key=2' 900 999 >&4
 second=$(requests 2)
-check "objctl -p needs one request to find an object" [ $((second - first)) -le 320 ]
+check "objctl -p needs one request to find an object" [ $((second - first)) -le 220 ]
 seq -f 'many.o999.key%.0f=3' 100 >&4
 third=$(requests 3)
 check "objctl -p needs one request for each key of an object" [ $((third - second)) -le 120 ]
 seq -f 'many.new%.0f.key=4' 100 >&4
 fourth=$(requests 4)
-check "objctl -p needs eight requests for a key in a new object" [ $((fourth - third)) -le 820 ]
+check "objctl -p needs four requests for a key in a new object" [ $((fourth - third)) -le 420 ]
+printf 'many.new%s.key=5\n' 1 2 3 >&4
+wait_for sh -c 'corosync-objctl many.new3 | grep -q =5'
+corosync-objctl -d many
+echo many.new4.key=6 >&4
+check "objctl -p creates a parent again that was deleted meanwhile" \
+    wait_for sh -c 'corosync-objctl many.new4 | grep -q =6'
+requests 5 > /dev/null
 corosync-objctl -d many ship
-check "objctl -p creates an object again that was deleted meanwhile" [ -n "$(requests 5)" ]
+check "objctl -p creates an object again that was deleted meanwhile" [ -n "$(requests 6)" ]
 exec 4>&-
 check "objctl -p has set all lines" wait "$loader"
+
+# Siblings in a file may belong to different parents of one name.
+corosync-objctl -n -c twin twin
+corosync-cmapctl -s twin/2.b.key str 0
+printf 'twin.%s.key=1\n' a b c > "$dir/load"
+corosync-objctl -p "$dir/load"
+corosync-cmapctl twin | grep key > "$dir/out"
+check "objctl -p looks for an object in all parents of that name" diff - "$dir/out" << 'END'
+twin.a.key (str) = 1
+twin.c.key (str) = 1
+twin/2.b.key (str) = 1
+END
+corosync-objctl -d twin twin
 
 corosync-cmapctl -s price u8 1
 check "objctl -d" run 0 corosync-objctl -d car boat.sail ship price

@@ -175,7 +175,63 @@ struct writer {
 	/* The object of the previous key.  A saved file lists the keys of an object together. */
 	char path[CONFDB_NAME_MAX + 1];
 	hdb_handle_t object;
+	hdb_handle_t parent;		/* of that object, or 0 if it is not known */
 };
+
+static bool
+is_sibling(const char *path, const char *other)
+{
+	const char *dot = strrchr(path, '.');
+	const size_t len = dot != NULL ? (size_t) (dot + 1 - path) : 0;
+
+	return len > 0 && strncmp(path, other, len) == 0 && strchr(other + len, '.') == NULL;
+}
+
+/* Returns the parent of the path's object, or 0 unless each name before it means exactly one
+ * object.  Otherwise only path_make() can tell where the object belongs. */
+static hdb_handle_t
+sole_parent_find(confdb_handle_t confdb, const char *path)
+{
+	hdb_handle_t parent = OBJECT_PARENT_HANDLE, child, other;
+
+	for (const char *dot; (dot = strchr(path, '.')) != NULL; path = dot + 1) {
+		const size_t len = (size_t) (dot - path);
+		const bool is_sole = section_len(confdb, parent, path, strlen(path)) == 0
+		    && confdb_object_find(confdb, parent, path, len, &child) == CS_OK
+		    && confdb_object_find(confdb, parent, path, len, &other) == CS_ERR_ACCESS;
+
+		(void) confdb_object_find_destroy(confdb, parent);
+		if (!is_sole)
+			return 0;
+		parent = child;
+	}
+	return parent;
+}
+
+/* Finds or creates the object of the next key.  Siblings share the lookup of their parent. */
+static cs_error_t
+object_select(struct writer *writer, const char *path)
+{
+	const confdb_handle_t confdb = writer->confdb;
+
+	if (writer->is_new || !is_sibling(path, writer->path))
+		writer->parent = 0;
+	else if (writer->parent == 0)
+		writer->parent = sole_parent_find(confdb, path);
+	if (writer->parent != 0) {
+		const char *name = strrchr(path, '.') + 1;
+		const size_t len = strlen(name);
+		cs_error_t error = child_find(confdb, writer->parent, name, len, &writer->object);
+
+		if (error == CS_ERR_ACCESS)
+			error = confdb_object_create(confdb, writer->parent, name, len,
+			    &writer->object);
+		if (error == CS_OK)
+			return CS_OK;
+		writer->parent = 0;	/* Another program may have destroyed it. */
+	}
+	return path_make(confdb, path, strlen(path), writer->is_new, &writer->object);
+}
 
 /* Only a binary value can contain a zero byte. */
 static cs_error_t
@@ -194,8 +250,8 @@ key_store(struct writer *writer, const char *path, const char *key, const char *
 	/* This fails if another program has destroyed the object, which is then created again. */
 	if (is_known && key_set(writer, key, value, len) == CS_OK)
 		return CS_OK;
+	error = object_select(writer, path);
 	writer->path[0] = '\0';
-	error = path_make(writer->confdb, path, strlen(path), writer->is_new, &writer->object);
 	if (error != CS_OK)
 		return error;
 	if (strlen(path) < sizeof writer->path)
