@@ -199,6 +199,8 @@ REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
+mutant 123001576 "a chosen replica drops entries that another has committed" "loss" round \
+    'rivals_vouch(core);' ''
 mutant 23 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
 mutant 7 "new directories begin as LOST without the last node" "loss" election \

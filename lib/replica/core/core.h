@@ -212,6 +212,7 @@ struct offer {				/* others catch up */
 	bool outdated;			/* the state was replaced during the making */
 	bool awaits_turn;
 	bool has_failed;		/* the last making */
+	bool was_killed;		/* it failed because its child was overdue */
 	bool in_callback, forks;	/* the host sets them: the program stands, or has a child */
 	uint32_t want_count;
 	struct asker asker[REPLICA_COUNT_MAX];
@@ -376,6 +377,7 @@ struct core {
 	struct lineage lineage;
 	struct log log;
 	uint64_t commit, applied;
+	uint64_t vouched;		/* others have committed the entries of the log before it */
 	struct snapshot restore;	/* the program takes it before it applies more */
 	enum {
 		RESTORE_NONE,

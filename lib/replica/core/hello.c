@@ -47,10 +47,12 @@ preface_read(struct hello *hello, struct reader *body)
 uint8_t *
 annex_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 {
+	const uint64_t vouched = core->restart == RESTART_OWN ? core->vouched : 0;
+	const uint64_t commit = most(core->commit, least(vouched, core->log.end));
 	struct lineage lineage = core->lineage;
 
 	lineage_end_at(&lineage, core->log.end, core->log_term);
-	at = wire_put(at, &(struct wire_annex) { core->commit, skips_doubt(core),
+	at = wire_put(at, &(struct wire_annex) { commit, skips_doubt(core),
 	    health_flags(core), core->run_id + now_ns, lineage.restored, lineage.replaced,
 	    lineage.met, lineage.count }, sizeof(struct wire_annex));
 	return wire_put(at, lineage.run, lineage.count * sizeof *lineage.run);

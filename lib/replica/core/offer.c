@@ -205,6 +205,7 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 	assert(offer->state == OFFER_MAKING);
 	offer->state = data != NULL ? OFFER_MADE : OFFER_FAILED;
 	offer->has_failed = data == NULL;
+	offer->was_killed = offer->has_failed && offer->overdue && offer->forks;
 	offer->snapshot.data = data;
 	offer->snapshot.total = len;
 	/* The serial numbers of two donors differ, because their ids are random. */

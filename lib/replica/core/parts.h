@@ -129,6 +129,8 @@ const struct hello *rival_find(const struct round *round, const struct hello *lo
 bool rivals_are_ancestors(const struct round *round, const struct hello *log);
 /* The elected history has a majority, and no rival one has. */
 bool rivals_yield(const struct round *round, const struct verdict *verdict);
+/* After a round without a result. */
+void rivals_vouch(struct core *core);
 void rivals_note(const struct core *core, const struct verdict *verdict);
 void rival_stop(struct core *core, const struct hello *own, const struct hello *log);
 

@@ -112,6 +112,23 @@ rival_find(const struct round *round, const struct hello *log)
 	return NULL;
 }
 
+/* The operator may choose this replica next.  Its last entries may be acknowledged although it has
+ * not heard of that, and then the chosen history must have them. */
+void
+rivals_vouch(struct core *core)
+{
+	struct hello own;
+
+	hello_own(core, &own);
+	for (uint32_t i = 0; i < core->round.hello_count; i++) {
+		const struct hello *hello = core->round.hello[i];
+		const uint64_t shared = lineage_compare(&own.lineage, &hello->lineage).proven;
+
+		if (hello->says.origin == core->origin)
+			core->vouched = most(core->vouched, least(shared, hello->annex.commit));
+	}
+}
+
 /* One of the histories has a voter on each node of the present cluster. */
 static bool
 rivals_count_by_nodes(const struct round *round, const struct rules *rules)

@@ -445,8 +445,10 @@ round_review(struct core *core, uint64_t now_ns)
 	round->close_ns = NEVER;
 	round->close_due = is_agreed ? round->rules : decided ? &editions[EDITION_NEWEST] : NULL;
 	round->refused = !decided && complete;
-	if (!decided)
+	if (!decided) {
 		status_explain(core, &verdict);
+		rivals_vouch(core);
+	}
 	restart_review(core);
 	if (round->refused && round_count(round, HELLO_REPLACES) > 0)
 		snapshot_drop(core, &core->backup);

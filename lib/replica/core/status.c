@@ -140,7 +140,10 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 	if (verdict->lacks == LACKS_STATE && round_count(&core->round, HELLO_KNOWS_STORED) > 0)
 		return " Start the old replicas. If they are gone, use corosync-replicatool "
 		    "restore, or restart --force to begin empty.";
-	if (verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_RECORD)
+	if (verdict->lacks == LACKS_STATE)
+		return " Check the paths. Use corosync-replicatool restore, or restart --force to "
+		    "begin empty.";
+	if (verdict->lacks == LACKS_RECORD)
 		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
 		return "";
@@ -315,6 +318,10 @@ ready_explain(const struct core *core)
 		    "goes on until the disk is full.";
 	else if (core->why_warned[0] != '\0')
 		why.text = core->why_warned;
+	else if (core->offer.was_killed)
+		why.text = "The replica is ready, but the callback snapshot has failed. Its child "
+		    "process wrote nothing for too long, and was killed. The next one gets twice "
+		    "as long.";
 	else if (core->offer.has_failed)
 		why.text = "The replica is ready, but the callback snapshot has failed. Backups, "
 		    "new replicas and the compaction of a directory need it.";
@@ -381,7 +388,8 @@ fetch_explain(const struct core *core)
 		    "corosync-replicatool failed to see it, and skip to go on.";
 	} else if (stuck != NULL && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
 		why.text = "The replica waits for the state. The callback snapshot hangs on node "
-		    "#, and the last working replica is not asked for one.";
+		    "#, and the last working replica is not asked for one. If it never returns, "
+		    "restart that program.";
 		why.number = stuck->nodeid;
 	}
 	return why;

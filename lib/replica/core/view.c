@@ -115,6 +115,7 @@ view_adopt(struct core *core)
 	core->view.votes = voters_find(&core->view.electorate.set[NEW], core->settings.id) != NULL;
 	core->view.ack_ns = 0;
 	core->log_term = core->round.term;
+	core->vouched = 0;
 	core->disk.ack_serial = ++core->disk.serial;
 	core->is_durable &= core->view.electorate.durable_from != 0;
 	electorate_copy(&core->electorate, &core->view.electorate);
