@@ -73,6 +73,13 @@ losses_start(const struct process *p)
 			    q->core.origin, (episode.set_back >> q->node & 1) != 0 };
 }
 
+/* The daemon of a new machine knows no history. */
+void
+losses_reinstall(const struct process *p)
+{
+	last_served[p->node] = 0;
+}
+
 static struct order *
 order_find(uint64_t origin)
 {

@@ -176,6 +176,7 @@ newcomer(struct process *p)
 	p->alone = true;
 	p->is_marked = false;
 	run.node_history[p->node] = 0;
+	losses_reinstall(p);
 	network_set(run.sides);
 }
 

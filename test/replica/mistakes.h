@@ -79,6 +79,7 @@ bool was_applied(struct object state);
 void losses_reset(void);
 void losses_episode_begin(const struct process *p);
 void losses_start(const struct process *p);
+void losses_reinstall(const struct process *p);
 void losses_observe(const struct process *p);
 void losses_outcome(const struct process *p, const struct fact *fact);
 /* Returns the violated rule, or NULL. */
