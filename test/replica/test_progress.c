@@ -149,6 +149,12 @@ wiped_and_absent(void)
 	time_pass(2 * LEASE_MS, true);
 	check(says(&nodes[0], "Missing: node 2. Empty: node 3."), "the status tells them apart");
 	check(!says(&nodes[0], "remove"), "it advises no removal");
+	EACH(node)
+		for (uint32_t i = 0; i < node->core.electorate.set[NEW].count; i++)
+			node->core.electorate.set[NEW].voter[i].traits |= TRAIT_DISK;
+	meet("02", true);
+	time_pass(2 * LEASE_MS, true);
+	check(says(&nodes[0], "Start the missing ones"), "one with a disk may be only stopped");
 	meet("012", true);
 	check(acknowledges(2), "all go on when the missing one returns");
 }

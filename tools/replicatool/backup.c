@@ -171,6 +171,7 @@ donors_try(const struct group *group, const struct member *first, struct backup 
     const char *path)
 {
 	const struct member *donor = first;
+	uint64_t begin_ns = clock_now_ns();
 	cs_error_t error = donor_try(donor, backup, path);
 
 	MEMBERS_FOREACH(member, group) {
@@ -182,6 +183,18 @@ donors_try(const struct group *group, const struct member *first, struct backup 
 		fprintf(stderr, PROGRAM ": The snapshot has failed on node %" PRIu32 ". Trying "
 		    "node %" PRIu32 ".\n", donor->nodeid, member->nodeid);
 		donor = member;
+		begin_ns = clock_now_ns();
+		error = donor_try(donor, backup, path);
+	}
+	/* A replica kills the child of a slow snapshot, and gives the next one twice as long. */
+	for (uint64_t kill_ns = SNAPSHOT_PATIENCE_NS; error != CS_OK; kill_ns *= 2) {
+		const bool may_be_killed = clock_now_ns() - begin_ns >= kill_ns - kill_ns / 10;
+
+		if (error != CS_ERR_FAILED_OPERATION || !may_be_killed)
+			break;
+		fprintf(stderr, PROGRAM ": The snapshot has failed on node %" PRIu32 ", perhaps "
+		    "because it took too long. Trying again.\n", donor->nodeid);
+		begin_ns = clock_now_ns();
 		error = donor_try(donor, backup, path);
 	}
 	order_require(donor, error);

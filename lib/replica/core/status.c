@@ -130,6 +130,8 @@ volumes_are_awaited(const struct core *core)
 static const char *
 remedy_find(const struct core *core, const struct verdict *verdict, const struct missing *missing)
 {
+	const bool may_return = missing->absent.count > 0 && (missing->on_disk || !core->whole);
+
 	if (verdict->source != NULL)
 		return missing->absent.count > 0 || core->member_count < core->count
 		    ? " Start the other replicas, or bring their nodes back." : "";
@@ -147,8 +149,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
 		return "";
-	if (!core->whole && missing->empty.count > 0)
-		return " Bring the missing ones back. If they are lost, use "
+	/* An absent replica may have commands that a restart would drop. */
+	if (missing->empty.count > 0 && may_return)
+		return " Start the missing ones, or their nodes. If they are lost, use "
 		    "corosync-replicatool restart.";
 	if (!core->whole)
 		return " Nodes are out of reach. Bring them back, or remove them from the cluster.";
