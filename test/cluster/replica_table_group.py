@@ -18,6 +18,7 @@ WORKERS = {"c": [os.environ["TABLE_WORKER"], "-C", "-u", "resign"], "threads": P
            "asyncio": [*PYTHON_WORKER, "-A"]}
 REQUEST_PAUSE_US = 200_000
 REQUESTS_PER_READ = 4
+FACT_BYTES, FACT_LEAD = 48, 5       # See history.h.  A fact begins with the low byte of its kind.
 OFFER_TIME = 3      # A donor keeps its snapshot until nobody has asked for 2 s.
 
 
@@ -181,7 +182,13 @@ class Group:
         self.notes.append(" ".join(match[0].split()))
         return match
 
+    def lead_is_recorded(self):
+        """A worker prints that it leads before it writes that fact."""
+        history = (self.home / "history").read_bytes()
+        return FACT_LEAD in (history[at] for at in range(0, len(history), FACT_BYTES))
+
     def judge(self):
+        until("the history has a leader", self.lead_is_recorded)
         self.end()
         with open(self.home / "history") as facts:
             verdict = subprocess.run([os.environ["TABLE_JUDGE"]], stdin=facts, text=True,
