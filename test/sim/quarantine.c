@@ -34,9 +34,10 @@ enum hit {			/* what a fault does to a host */
 	HIT_DEAF = 1 << 8,	/* It is heard, and hears nothing. */
 	HIT_ANY = 1 << 9,	/* Forged frames, a double or a trial's filter may do anything. */
 	HIT_AWAY = 1 << 10,	/* It pauses, is not heard, or is cut off from some node. */
+	HIT_TOKEN = 1 << 11,	/* Tokens do not reach it.  That is also HIT_CONTROL. */
 };
 
-#define HIT_COUNT	11u
+#define HIT_COUNT	12u
 
 /* The faults that can cause one kind of quarantine. */
 struct causes {
@@ -95,6 +96,7 @@ host_hits(struct sim *sim, const struct host *host)
 {
 	const bool loses_data = host->type_lost == WIRE_DATA || host->type_lost == WIRE_BUNDLE;
 	uint32_t hits = hit_if(host->type_lost != 0, loses_data ? HIT_DATA : HIT_CONTROL)
+	    | hit_if(host->type_lost == WIRE_TOKEN, HIT_TOKEN)
 	    | hit_if(host->bytes_max != 0, HIT_LARGE)
 	    | hit_if(host->queue_bytes_max <= 100000, HIT_LOSS)
 	    | hit_if(host->cost_ns >= 50 * US_NS, HIT_SLOW)
@@ -173,8 +175,10 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 	if (notice == TOTEM_NOTICE_HELD_UP)
 		return (struct causes) { "held up", .at_other = stalls,
 		    .at_keeper = sim->node_count == 2 ? stalls : 0 };
-	if (notice == TOTEM_NOTICE_FAILED_TO_RECEIVE || notice == TOTEM_NOTICE_NOT_RECEIVED
-	    || notice == TOTEM_NOTICE_NOT_SENT)
+	/* A keeper that adopts a verdict is not told whether the missing frame is the token. */
+	if (notice == TOTEM_NOTICE_FAILED_TO_RECEIVE)
+		return (struct causes) { "missing frames", .at_other = frames | HIT_TOKEN };
+	if (notice == TOTEM_NOTICE_NOT_RECEIVED || notice == TOTEM_NOTICE_NOT_SENT)
 		return (struct causes) { "missing frames", .at_other = frames };
 	/* The keeper leaves an accuser, because it lacks the same frame as the accused. */
 	if (notice == TOTEM_NOTICE_PARTED)
@@ -215,6 +219,16 @@ quarantine_fail(struct sim *sim, const struct host *keeper, const struct totem_o
 	sim->check.failed_at_ns = sim->now_ns;
 }
 
+/* Up to 0.5.0, a node whose outages have held up the ring may be reported as lossy. */
+static bool
+is_held_up_for_release(const struct sim *sim, const struct host *keeper, const struct host *other,
+    enum totem_notice notice)
+{
+	if (!keeper->has_released_core || notice != TOTEM_NOTICE_LOSSY)
+		return false;
+	return (recent_hits(sim, other) & causes_of(sim, TOTEM_NOTICE_HELD_UP).at_other) != 0;
+}
+
 /* A keeper that names itself keeps all others out. */
 static void
 quarantine_check(struct sim *sim, const struct host *keeper, const struct host *other,
@@ -235,6 +249,9 @@ quarantine_check(struct sim *sim, const struct host *keeper, const struct host *
 	/* A crash can be the relapse in a stall, and the next daemon has a clean record. */
 	if (hits == 0 && output->notice == TOTEM_NOTICE_HELD_UP && other->totem == NULL
 	    && EXCUSED("V14 a dead node has held up the ring"))
+		return;
+	if (hits == 0 && is_held_up_for_release(sim, keeper, other, output->notice)
+	    && EXCUSED("V14 a release takes repeated outages for a loss"))
 		return;
 	if (hits == 0)
 		quarantine_fail(sim, keeper, output, "and no fault can cause that");
