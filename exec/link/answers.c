@@ -10,6 +10,7 @@
 #define PRICE_MEMBERS_MAX	64u	/* which makes 140 datagrams a second */
 #define BURST_NS		(20 * MS_NS)
 #define FEW_RUN			4u
+#define OUTAGE_RUN		8u	/* Random loss rarely hits more questions in a row. */
 #define FEW_LEAD		10u
 #define WORSE_LEAD		8
 #define STANDING_FACTOR		3u
@@ -165,23 +166,41 @@ answers_score(const struct routing *r, struct answers *a, uint64_t number, uint6
 	}
 }
 
-/* How many of ANSWERS_KEPT questions the peer loses, unless it only had a few outages.  Those to a
- * far peer may all be under way, and then only the gaps between its answers tell. */
+/* How many of these questions the peer loses, unless it only had a few outages.  Those to a far
+ * peer may all be under way, and then only the gaps between its answers tell. */
 static uint32_t
-loss_rate(const struct answers *a)
+loss_rate(const struct answers *a, uint64_t which)
 {
 	const bool has_gaps = __builtin_popcountll(a->missed & ~(a->missed >> 1)) >= LOSSY_GAPS;
-	const uint32_t lost = has_gaps ? answers_lost(a, UINT64_MAX) : 0;
+	const uint32_t lost = has_gaps ? answers_lost(a, which) : 0;
 
 	if ((~a->missed & UNDER_WAY) != 0)
 		return lost;
 	return (uint32_t) ns_later(lost, a->gap_share * ANSWERS_KEPT / 1000);
 }
 
+/* Returns the rate that counts against the peer.  A little loss must not make a past outage look
+ * like a heavy loss, so only the beginning of each outage counts. */
+static uint32_t
+blamed_rate(const struct answers *a)
+{
+	uint64_t outages = a->missed;
+
+	for (uint32_t run = 1; run <= OUTAGE_RUN; run++)
+		outages &= a->missed >> run;
+	return loss_rate(a, ~outages);
+}
+
 bool
 answers_lack(const struct answers *a, uint32_t count)
 {
-	return loss_rate(a) >= count;
+	return loss_rate(a, UINT64_MAX) >= count;
+}
+
+bool
+answers_are_mostly_lost(const struct answers *a)
+{
+	return blamed_rate(a) > ANSWERS_KEPT / 2;
 }
 
 /* Whether most of the last questions were lost.  An outage counts as a few of them. */
@@ -265,12 +284,12 @@ answers_are_worse(const struct answers *a, const struct answers *than)
 bool
 answers_stand_out(const struct answers *a, const struct answers *beside, enum grade grade)
 {
-	const uint32_t rate = grade == GRADE_SHAKY ? loss_rate(a)
+	const uint32_t rate = grade == GRADE_SHAKY ? blamed_rate(a)
 	    : (uint32_t) __builtin_popcountll(a->missed);
 
 	if (grade == GRADE_SLOW)
 		return a->steady_ns >= STANDING_FACTOR * beside->steady_ns;
-	return rate >= STANDING_FACTOR * loss_rate(beside);
+	return rate >= STANDING_FACTOR * loss_rate(beside, UINT64_MAX);
 }
 
 /* --- the budget --- */

@@ -221,6 +221,7 @@ void answers_distrust(struct answers *a);	/* the peer is lossy until it proves o
 enum grade answers_grade(const struct answers *a, uint64_t since_ns, bool is_overdue);
 /* Whether so many of the kept questions were lost, and not just in a few outages. */
 bool answers_lack(const struct answers *a, uint32_t count);
+bool answers_are_mostly_lost(const struct answers *a);
 bool answers_delay_is_new(const struct answers *a);
 bool answers_are_queued(const struct routing *r, const struct answers *a);
 bool answers_are_few(const struct answers *a);

@@ -292,6 +292,96 @@ START_TEST(accusation_ends_with_its_ring)
 }
 END_TEST
 
+/* A silent node that sends JOINs is reported at once, but a commit message needs time. */
+START_TEST(commit_keeps_its_shortest_wait)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
+	const uint64_t waited_ns = t->now_ns + 600 * MS_NS;
+
+	nodebits_remove(&t->ours->set, DEGRADED);
+	missing_observe_node(t, DEGRADED, MISSING_ANSWER, t->now_ns);
+	t->now_ns += 100 * MS_NS;
+	missing_observe_node(t, DEGRADED, MISSING_COMMIT, waited_ns);
+	ck_assert_uint_eq(missing_deadline_ns(t, DEGRADED), waited_ns);
+	for (uint32_t attempt = 0; attempt < 3; attempt++) {
+		t->now_ns += 500 * MS_NS;
+		missing_observe_node(t, DEGRADED, MISSING_COMMIT,
+		    attempt == 0 ? waited_ns : t->now_ns + 700 * MS_NS);
+		ck_assert_uint_eq(missing_deadline_ns(t, DEGRADED), waited_ns);
+	}
+}
+END_TEST
+
+/* The member loses a few probes, but the ring waits because another one lacks a frame. */
+START_TEST(missing_frame_excuses_unreliable_member)
+{
+	struct totem *t = stalled_for(20 * SEC_NS, STANDING_SICK);
+	struct answers *answers = &t->peer[DEGRADED].paths.answers;
+
+	answers->gap_share = 500;
+	answers->gap_ns = t->now_ns;
+	ck_assert_int_eq(peer_grade(t, DEGRADED), GRADE_SHAKY);
+	ck_assert(is_blamed(t, DEGRADED));
+	missing_observe_node(t, DEGRADED, MISSING_DATA, t->now_ns);
+	ck_assert(is_blamed(t, DEGRADED));
+	missing_observe_node(t, HEALTHY, MISSING_DATA, t->now_ns);
+	ck_assert(!is_blamed(t, DEGRADED));
+	answers_distrust(answers);
+	ck_assert(is_blamed(t, DEGRADED));
+}
+END_TEST
+
+/* All peers lose one probe in eight, and one of them has also had an outage of 32 probes. */
+START_TEST(past_outage_is_no_heavy_loss)
+{
+	struct totem *t = stalled_for(20 * SEC_NS, STANDING_SICK);
+	struct answers *answers = &t->peer[DEGRADED].paths.answers;
+
+	t->peer[HEALTHY].paths.answers.missed = UINT64_C(0x1010101010101010);
+	answers->gap_share = 500;
+	answers->gap_ns = t->now_ns;
+	answers->missed = UINT64_C(0xffffffff10101010);
+	ck_assert(!answers_are_mostly_lost(answers));
+	ck_assert(!is_blamed(t, DEGRADED));
+	answers->missed = UINT64_C(0xeeeeeeee10101010);
+	ck_assert(is_blamed(t, DEGRADED));
+	answers->missed = UINT64_C(0xeeeeeeeeeeeeeeee);
+	ck_assert(answers_are_mostly_lost(answers));
+}
+END_TEST
+
+/* The echo of a probe says nothing about the frames in the other sockets. */
+START_TEST(old_frames_outlast_the_first_echo)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
+
+	ck_assert(!detector_may_read_old_frames(t));
+	t->pause = (struct pause) { .ended_ns = t->now_ns, .is_echoed = true };
+	ck_assert(detector_may_read_old_frames(t));
+	t->now_ns += QUICK_NS;
+	ck_assert(!detector_may_read_old_frames(t));
+}
+END_TEST
+
+/* A slow path may deliver such a JOIN long after the accused node has recovered. */
+START_TEST(accusation_of_later_ring_is_not_adopted)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
+	struct row *row = &t->peer[HEALTHY].row;
+
+	t->state = TOTEM_GATHER;
+	t->forming = &t->ring[1];
+	t->gather.mates = t->ours->set;
+	*row = (struct row) { .state = TOTEM_GATHER, .epoch = 1, .ring.seq = t->ours->id.seq + 1 };
+	nodebits_add(&row->accused, DEGRADED);
+	stuck_adopt(t, HEALTHY);
+	ck_assert(!quarantine_runs(t, DEGRADED));
+	row->ring = t->ours->id;
+	stuck_adopt(t, HEALTHY);
+	ck_assert(quarantine_runs(t, DEGRADED));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -316,6 +406,11 @@ main(void)
 	tcase_add_test(tc, queued_answer_is_no_return);
 	tcase_add_test(tc, reload_waits_two_seconds_for_a_merge);
 	tcase_add_test(tc, accusation_ends_with_its_ring);
+	tcase_add_test(tc, commit_keeps_its_shortest_wait);
+	tcase_add_test(tc, missing_frame_excuses_unreliable_member);
+	tcase_add_test(tc, past_outage_is_no_heavy_loss);
+	tcase_add_test(tc, old_frames_outlast_the_first_echo);
+	tcase_add_test(tc, accusation_of_later_ring_is_not_adopted);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);

@@ -196,6 +196,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	/* An answer to a probe that we did not send proves nothing. */
 	if (number - 1 >= peer->paths.answers.asked || !has_possible_time)
 		return;
+	t->pause.is_echoed |= answer->sent_ns >= t->pause.ended_ns;
 	watch->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer);
 	trip_count(&t->routing, &peer->paths.round_trips, t->now_ns - answer->sent_ns);
@@ -442,6 +443,7 @@ circuit_confirm(struct totem *t, uint64_t passed_ns)
 {
 	const struct ring *ring = t->current;
 
+	t->pause.is_echoed |= passed_ns >= t->pause.ended_ns;
 	t->order.renewed_ns = t->now_ns;
 	t->order.withholds = (t->stall.limits || t->missing.limits)
 	    && ring->level >= TOTEM_LEVEL_DEADLINE;
@@ -536,6 +538,7 @@ detector_on_leave(struct totem *t, uint32_t slot, const struct wire_header *head
 void
 detector_forgive_all(struct totem *t)
 {
+	t->pause = (struct pause) { .ended_ns = t->now_ns };
 	stall_restart(t);
 	missing_forget_all(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
@@ -547,4 +550,16 @@ detector_forgive_all(struct totem *t)
 		if (t->peer[slot].row.received_ns != 0)
 			t->peer[slot].row.received_ns = 1;	/* this status may be out of date */
 	}
+}
+
+/* The frames that have queued during a pause may be of any age.  An echo shows that its socket has
+ * none left, however slowly this process reads.  The other sockets get QUICK_NS. */
+bool
+detector_may_read_old_frames(const struct totem *t)
+{
+	const struct pause *pause = &t->pause;
+
+	if (pause->ended_ns == 0)
+		return false;
+	return !pause->is_echoed || t->now_ns < pause->ended_ns + QUICK_NS;
 }

@@ -35,6 +35,11 @@ struct stall {
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };
 
+struct pause {			/* the last pause of this process */
+	uint64_t ended_ns;	/* or 0 */
+	bool is_echoed;		/* A probe or token that we have sent since then has come back. */
+};
+
 struct missing_summary {	/* of all nodes */
 	bool has_evidence;
 	bool limits;		/* A member gets no full promise. */

@@ -83,6 +83,17 @@ missing_since_ns(const struct totem *t, uint32_t slot)
 	return missing_is_pending(t, slot) ? t->watch[slot].missing.since_ns : t->now_ns;
 }
 
+uint64_t
+missing_elsewhere_ns(const struct totem *t, uint32_t slot)
+{
+	uint64_t seen_ns = 0;
+
+	for (uint32_t other = 1; other < t->peer_count && t->missing.has_evidence; other++)
+		if (other != slot)
+			seen_ns = ns_later(seen_ns, t->watch[other].missing.seen_ns);
+	return seen_ns;
+}
+
 void
 missing_forget(struct totem *t, uint32_t slot)
 {
@@ -118,10 +129,8 @@ peer_is_newcomer(const struct totem *t, uint32_t slot)
 /* Whether the evidence concerns a newcomer's merge.  Evidence on JOINs, reports, answers or the
  * disk comes from the node's former ring, which gives it the whole span. */
 static bool
-blocks_its_merge(const struct totem *t, uint32_t slot)
+blocks_its_merge(const struct totem *t, uint32_t slot, enum missing_kind kind)
 {
-	const enum missing_kind kind = t->watch[slot].missing.kind;
-
 	return peer_is_newcomer(t, slot)
 	    && (kind == MISSING_DATA || kind == MISSING_TOKEN || kind == MISSING_COMMIT);
 }
@@ -141,7 +150,7 @@ missing_deadline_ns(const struct totem *t, uint32_t slot)
 	const uint64_t from_ns = ns_later(missing->since_ns,
 	    ns_later(missing->written_ns, missing->needed_ns));
 
-	if (blocks_its_merge(t, slot))
+	if (blocks_its_merge(t, slot, missing->kind))
 		return missing->earliest_ns;
 	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
 		return ns_later(missing->earliest_ns, missing->needed_ns + probing_ns(t));
@@ -168,6 +177,9 @@ void
 missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
 {
 	struct missing *missing = &t->watch[slot].missing;
+	/* A newcomer has only the shortest wait, which no evidence from its former ring may end. */
+	const bool begins_to_block_merge = blocks_its_merge(t, slot, evidence->kind)
+	    && !blocks_its_merge(t, slot, missing->kind);
 
 	cs_assert(evidence->since_ns <= t->now_ns && evidence->kind < MISSING_KIND_COUNT);
 	/* A node that joins cannot know for how long the other ring has needed that member. */
@@ -175,7 +187,7 @@ missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
 		*missing = (struct missing) { .since_ns = NEVER, .earliest_ns = NEVER,
 		    .needed_ns = nodebits_has(&t->ours->set, slot) ? 0 : t->now_ns };
 	/* Once the shortest wait has passed, another attempt does not restart it. */
-	if (missing->earliest_ns > missing->seen_ns)
+	if (missing->earliest_ns > missing->seen_ns || begins_to_block_merge)
 		missing->earliest_ns = evidence->earliest_ns;
 	missing->since_ns = ns_sooner(missing->since_ns, evidence->since_ns);
 	missing->seen_ns = t->now_ns;
@@ -288,7 +300,8 @@ missing_judge(const struct totem *t, uint32_t slot)
 		    .kind = missing->kind, .observer_id = missing->observer_id,
 		    .is_own_report = missing->observer_id == t->peer[slot].node_id,
 		    .since_ns = missing->since_ns, .seen_ns = missing->seen_ns,
-		    .deadline_ns = deadline_ns, .is_newcomer = blocks_its_merge(t, slot),
+		    .deadline_ns = deadline_ns,
+		    .is_newcomer = blocks_its_merge(t, slot, missing->kind),
 		    .is_dispensable = missing_may_exclude(t, slot, deadline_ns) };
 	}
 	return exclusion_decide(&evidence);

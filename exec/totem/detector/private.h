@@ -91,6 +91,9 @@ struct watch {			/* of one peer, in the same slot as its struct peer */
 	struct refusal refusal;
 };
 
+/* detector.c */
+bool detector_may_read_old_frames(const struct totem *t);
+
 /* watch.c */
 /* Adds the loss and the round trip that our probes have measured. */
 struct totem_reason watch_reason(const struct totem *t, uint32_t slot, struct totem_reason reason);
@@ -127,6 +130,8 @@ bool missing_is_recent(const struct totem *t, uint64_t seen_ns);
 bool missing_is_pending(const struct totem *t, uint32_t slot);	/* It has a deadline. */
 bool missing_is_current(const struct totem *t, uint32_t slot);	/* It blocks the ring now. */
 bool missing_is_observed(const struct totem *t, uint32_t slot);	/* We have just seen that. */
+/* Returns the time of the latest evidence against any peer but that one; or 0. */
+uint64_t missing_elsewhere_ns(const struct totem *t, uint32_t slot);
 void missing_add(struct totem *t, uint32_t slot, const struct missing *evidence);
 void missing_forget(struct totem *t, uint32_t slot);
 void missing_forget_all(struct totem *t);

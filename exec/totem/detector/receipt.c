@@ -246,6 +246,8 @@ is_believed(const struct totem *t, uint32_t from, uint32_t slot)
 
 	if (!missing_concerns(t, from) || t->now_ns < t->watch[slot].cleared_ns + QUICK_NS / 4)
 		return false;
+	if (detector_may_read_old_frames(t))
+		return false;
 	if (missing_is_recent(t, t->watch[from].receipt.reported_us_ns))
 		return false;
 	if (slot == from)

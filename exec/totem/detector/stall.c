@@ -324,7 +324,8 @@ stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 }
 
 /* D3.  Slow rotations may be the fault of a worse member.  So one that is near and answers most
- * probes stays until the programs have waited for the whole timeout. */
+ * probes stays until the programs have waited for the whole timeout.  The time in which another
+ * member blocks the ring with missing frames does not count. */
 static uint64_t
 sick_deadline_ns(const struct totem *t, uint32_t slot)
 {
@@ -333,7 +334,8 @@ sick_deadline_ns(const struct totem *t, uint32_t slot)
 	/* After a pause, the token overtakes the answers that would have cleared the mark (D2). */
 	const bool has_only_paused = t->stall.served_ns > t->watch[slot].sick_ns + FELT_NS
 	    && answers->gap_ns < t->stall.since_ns;
-	const uint64_t gap_end_ns = t->stall.served_ns + (has_only_paused ? RECOVERED_NS : 0);
+	const uint64_t gap_end_ns = ns_later(missing_elsewhere_ns(t, slot),
+	    t->stall.served_ns + (has_only_paused ? RECOVERED_NS : 0));
 	/* A repeated token may still reach a member that answers too rarely to be found lossy. */
 	const uint64_t served_ns = ns_sooner(gap_end_ns, peer_due_ns(t, slot));
 
@@ -518,7 +520,7 @@ stall_evidence_fill(const struct totem *t, uint32_t slot, struct stall_evidence 
 	    && peer_has_stronger_ring(t, slot);
 	e->is_unasked = t->now_ns >= watch->asked_ns + probing_ns(t) / 2;
 	/* Version 0.3.0 knows no other blame. */
-	e->is_lossy = answers->is_lossy || answers_lack(answers, ANSWERS_KEPT / 2 + 1)
+	e->is_lossy = answers->is_lossy || answers_are_mostly_lost(answers)
 	    || totem_ring_level(t) < TOTEM_LEVEL_DEADLINE;
 	e->owed_ns = answers->owed_ns;
 	e->deadline_ns = deadline_ns(t, slot);

@@ -169,7 +169,7 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	helper_invite(t);
 }
 
-/* The sender's ring is later than any that this node has had or has begun to form.  After a pause,
+/* The sender's ring is later than any that this node has had or has begun to form.  On a slow path,
  * such a JOIN can be of any age. */
 static bool
 is_from_a_later_ring(const struct totem *t, const struct row *row)
@@ -187,6 +187,8 @@ stuck_adopt(struct totem *t, uint32_t from)
 
 	cs_assert(t->state == TOTEM_GATHER);
 	if (row->state != TOTEM_GATHER || row->epoch <= t->peer[from].committed_epoch)
+		return;
+	if (detector_may_read_old_frames(t))
 		return;
 	if (t->ours->member_count <= 1)
 		verdicts_respect(t, from);

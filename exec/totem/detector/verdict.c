@@ -159,13 +159,9 @@ verdicts_adopt(struct totem *t, uint32_t from)
 		return;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		const bool is_member = nodebits_has(&t->ours->set, slot);
-		const bool is_just_cleared = t->now_ns < t->watch[slot].cleared_ns + QUICK_NS;
 		struct exclusion why;
 
 		if (!nodebits_has(&fresh, slot))
-			continue;
-		/* After a pause of this node, the JOIN may be of any age. */
-		if (nodebits_has(&row->unanswered, slot) && is_just_cleared)
 			continue;
 		if (is_member && !missing_may_exclude(t, slot, /* answered_ns= */ 0))
 			continue;

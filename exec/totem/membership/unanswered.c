@@ -68,9 +68,18 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 	return !owes_answer(t, &t->peer[slot].paths.answers);
 }
 
+/* In the first attempt only JOINs count, because the node may have answered another representative.
+ * The same holds while it answers no probe, because this node may be unable to send. */
+static uint64_t
+last_heard_ns(const struct totem *t, uint32_t slot)
+{
+	const bool needs_joins = t->gather.abandoned == 0 || peer_grade(t, slot) == GRADE_SILENT;
+
+	return needs_joins ? t->peer[slot].row.received_ns : t->peer[slot].heard_ns;
+}
+
 /* Measure how long members do not answer although they are heard.  Time in which a member was
- * silent, or in which this process did not run, does not count.  In the first attempt its JOINs
- * must go on, because it may have answered another representative. */
+ * silent, or in which this process did not run, does not count. */
 void
 unanswered_look(struct totem *t)
 {
@@ -82,8 +91,7 @@ unanswered_look(struct totem *t)
 	commit->looked_ns = t->now_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&commit->waiting, slot) && has_no_excuse(t, slot)
-		    && t->now_ns - (t->gather.abandoned > 0 ? t->peer[slot].heard_ns
-		    : t->peer[slot].row.received_ns) <= alive_ns)
+		    && t->now_ns - last_heard_ns(t, slot) <= alive_ns)
 			unanswered_add(&t->peer[slot], t->now_ns, span_ns);
 }
 
