@@ -144,10 +144,10 @@ mutant - "a replica that restores is chosen as the leader" "a new replica does n
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant 13 "the younger history wins" "majority" election \
+mutant 15 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
-mutant 3 "a start forgets that commands may have been applied" "skip" durable \
+mutant 34 "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
 REPLICA_MISTAKE=skip-rolled-back
 mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \
@@ -161,12 +161,12 @@ mutant 1 "each skip needs --force" "refusal" refusals \
 REPLICA_MISTAKE=crash
 mutant 1 "one record skips a command" "record" suspect \
     'return voters_are_majority(voters, count);' 'return count > 0;'
-mutant 3 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
+mutant 2 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
 mutant 1 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 REPLICA_MISTAKE=missing
-mutant 140 "replicas start empty in spite of wait_if_lost" "loss" hello \
+mutant 63 "replicas start empty in spite of wait_if_lost" "loss" hello \
     'core->settings.waits_if_lost && may_be_lost' 'false'
 REPLICA_MISTAKE=old-history
 mutant 1 "an empty replica ignores the history of its node" "loss" node_history \
@@ -183,17 +183,17 @@ mutant 1 "a late record costs a directory its vote" "progress" durable \
 REPLICA_MISTAKE=ancestor
 mutant 1 "an ancestor stops the serving replica" "ancestor" election \
     'rivals_are_ancestors(round, hello)' 'false'
-mutant 1 "each older history is an ancestor" "ancestor" rivals \
+mutant 2 "each older history is an ancestor" "ancestor" rivals \
     '.proven >= hello->says.length' '.proven > 0'
 REPLICA_MISTAKE=deployment
 mutant 2 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
 REPLICA_MISTAKE=thin-link
-mutant 4 "a transfer ignores its window" "transfer" offer \
+mutant 3 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
-mutant 4 "the window of a transfer ignores the delay" "transfer" pace \
+mutant 3 "the window of a transfer ignores the delay" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' 'NEVER'
-mutant 2 "the window of a transfer does not grow" "transfer" pace \
+mutant 5 "the window of a transfer does not grow" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
@@ -203,32 +203,32 @@ mutant 123001576 "a chosen replica drops entries that another has committed" "lo
     'rivals_vouch(core);' ''
 mutant 23 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
-mutant 7 "new directories begin as LOST without the last node" "loss" election \
+mutant 106 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
-mutant 13 "a restart goes on from the first answer" "loss" election \
+mutant 19 "a restart goes on from the first answer" "loss" election \
     'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
     'restarter != NULL ? round->hello[0] : best;'
 
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
-mutant 12 "the end of one replica makes a restart necessary" "progress" election \
+mutant 24 "the end of one replica makes a restart necessary" "progress" election \
     'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules)' \
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
 lost="one order|once|sender's order|nodes"
 mutant 2 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
-mutant 68 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
+mutant 122 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
     'return 2 * weight > voters_total' 'return 2 * weight >= voters_total'
-mutant 128 "a majority of empty replicas starts" "$lost" election \
+mutant 211 "a majority of empty replicas starts" "$lost" election \
     'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
-mutant 53 "a replica that returns keeps the commands that only it has" "$lost" fetch \
+mutant 31 "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
     'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
 mutant 1 "a command that was sent is reported as not applied" "outcome" requests \
     'request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED' 'REPLICA_NOT_APPLIED'
-mutant 2 "a barrier ends before the commands in front of it" "real time" requests \
+mutant 3 "a barrier ends before the commands in front of it" "real time" requests \
     '	} else if (changed_is_next(core, now_ns)) {' \
     '	} else if (core->requests.unsent != NULL
 	    && core->requests.unsent == STAILQ_FIRST(&core->requests.open)
@@ -237,17 +237,17 @@ mutant 2 "a barrier ends before the commands in front of it" "real time" request
 		request_finish(core, &core->requests.open, job);
 		job->outcome = REPLICA_APPLIED;
 	} else if (changed_is_next(core, now_ns)) {'
-mutant 3 "a snapshot claims the commands that were not applied yet" "$lost" requests \
+mutant 10 "a snapshot claims the commands that were not applied yet" "$lost" requests \
     'snapshot.index = core->applied' 'snapshot.index = core->commit'
-mutant 3 "a draft counts without its sums" "snapshot" fetch \
+mutant 4 "a draft counts without its sums" "snapshot" fetch \
     'if (sum == ' 'if (true || '
 mutant 2 "a new leader does not wait for the last one" "one leader" lease \
     'now_ns < promises_end_ns(lease) || ' ''
 mutant 23 "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
-mutant 1 "a new leader keeps the term" "terms" lease \
+mutant 2 "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
-mutant 502 "a leader releases the others before changed()" "one leader" lease \
+mutant 753 "a leader releases the others before changed()" "one leader" lease \
     'if (lease->notice == NOTICE_NONE)' 'if (true)'
 export REPLICA_NODES=yes
 mutant 2 "an absent node loses its slot to a second replica" "nodes" election \
@@ -278,9 +278,9 @@ mutant 8 "a replica behind the majority keeps the lead" "report" backlog \
     'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
 mutant 8 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
-mutant 8 "an old backlog stops all commands" "service" backlog \
+mutant 3 "an old backlog stops all commands" "service" backlog \
     'if (backlog->earned < price)' 'if (true)'
-mutant 4 "a committed barrier has no timeout" "timeout" requests \
+mutant 3 "a committed barrier has no timeout" "timeout" requests \
     'if (request->head.len != WIRE_BARRIER)' ''
 mutant 1 "a donor keeps the entries of a long replay" "replay" backlog \
     'backlog->stale = backlog->aging;' ''
@@ -291,19 +291,19 @@ unset REPLICA_SLOW
 export REPLICA_DISPUTE=yes
 mutant 3 "a copy decides a dispute" "one order" fetch \
     '!snapshot_is_first(&core->view, snapshot)' 'false'
-mutant 4 "a directory forgets that its state is unconfirmed" "one order" durable \
+mutant 3 "a directory forgets that its state is unconfirmed" "one order" durable \
     'hello_has(&hello, HELLO_UNCONFIRMED)' 'false'
-mutant 9 "a copy is confirmed without the absent voters" "one order" check \
+mutant 12 "a copy is confirmed without the absent voters" "one order" check \
     'most(voters->count, core->member_count)' 'core->member_count'
 mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
-mutant 112 "a donor keeps no more entries during a dispute" "one order" core \
+mutant 190 "a donor keeps no more entries during a dispute" "one order" core \
     'core->is_undecided ? core->settings.dispute_keep_bytes : 0' '0'
 unset REPLICA_DISPUTE
 export REPLICA_ABSENCE=yes
 mutant 51 "a snapshot replaces one side of a dispute" "dispute" fetch \
     '!check_admits_snapshot(core)' 'false'
-mutant 87 "a directory forgets a dispute" "dispute" durable \
+mutant 48 "a directory forgets a dispute" "dispute" durable \
     'hello_has(&hello, HELLO_UNDECIDED)' 'false'
 unset REPLICA_ABSENCE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \
@@ -312,35 +312,35 @@ mutant 7 "a replica acknowledges before the sync" "$lost" durable \
     'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
 mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
     'return files->sync(files->context, NULL);' 'return 0;'
-mutant 1 "a restart forgets the promises to the leader" "one leader" durable \
+mutant 5 "a restart forgets the promises to the leader" "one leader" durable \
     'disk->owes = true;' ''
 mutant 1 "a directory says that each process has released" "one leader" hello \
     'lease_has_ended(core) ?' 'true ?'
-mutant 1 "a promise to the last process lets the next one lead" "one leader" promises \
+mutant 24 "a promise to the last process lets the next one lead" "one leader" promises \
     'is_for_last_process ? NOBODY : holder' 'holder'
-mutant 1 "the promises of a crashed leader are outdated" "one leader" promises \
+mutant 48 "the promises of a crashed leader are outdated" "one leader" promises \
     ' && !(is_named && may_release)' ''
 mutant 1 "the promises of an equal log are outdated" "one leader" promises \
     'log_term < source' 'log_term <= source'
 export REPLICA_TRIAL=4
-mutant 1 "a restarted leader releases its last process" "one leader" hello \
+mutant 4 "a restarted leader releases its last process" "one leader" hello \
     ' && !core->disk.may_have_led' ''
-mutant 1 "a directory forgets the holder" "handover" hello \
+mutant 3 "a directory forgets the holder" "handover" hello \
     'HELLO_BOUNDS | (' '('
-mutant 1 "a directory forgets the release" "handover" durable \
+mutant 6 "a directory forgets the release" "handover" durable \
     'HELLO_BOUNDS) || !hello_has(hello, HELLO_RELEASES)' 'HELLO_BOUNDS) || true'
-mutant 1 "outdated promises are inherited" "handover" promises \
+mutant 3 "outdated promises are inherited" "handover" promises \
     'return is_regular &&' 'return false &&'
-mutant 1 "an earlier holder loses its name" "handover" promises \
+mutant 15 "an earlier holder loses its name" "handover" promises \
     'if (lease->former_ns <= now_ns)' 'if (true)'
-mutant 1 "a holder that closes gets promises" "handover" lease \
+mutant 15 "a holder that closes gets promises" "handover" lease \
     'lease->is_idle = lease->vacant' 'lease->is_idle = false'
 REPLICA_TRIAL=3
-mutant 1 "the leader is the first donor" "slow state" fetch \
+mutant 3 "the leader is the first donor" "slow state" fetch \
     'leader != NULL && others_were_tried' 'leader != NULL'
-mutant 1 "a donor that was given up is never asked again" "slow state" fetch \
+mutant 148 "a donor that was given up is never asked again" "slow state" fetch \
     '	donor_switch(core, now_ns);' ''
-mutant 1 "the next donor begins before its asker has switched" "slow state" offer \
+mutant 148 "the next donor begins before its asker has switched" "slow state" offer \
     ' && !health_askers_may_switch(core, now_ns)' ''
 unset REPLICA_TRIAL
 export REPLICA_SLOW_STATE=yes
@@ -355,9 +355,9 @@ mutant 1 "an entry of the last process completes a request" "$lost|real time|out
 REPLICA_KIND=0
 mutant 1118 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
-mutant 44 "the voters change without the old ones" "$lost|one leader|terms" election \
+mutant 77 "the voters change without the old ones" "$lost|one leader|terms" election \
     '!verdict->founds || (election_is_swift' '(election_is_swift'
-mutant 76 "the leader leads a little longer than its lease" "one leader" lease \
+mutant 10 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 driver=mistakes seed_count=100
 mutant 1 "the simulator never makes a program immune" "coverage" crashes \

@@ -197,6 +197,9 @@ donors_try(const struct group *group, const struct member *first, struct backup 
 		begin_ns = clock_now_ns();
 		error = donor_try(donor, backup, path);
 	}
+	if (error == CS_ERR_FAILED_OPERATION && member_is_ready(donor))
+		fail("The snapshot has failed on node %" PRIu32 ", or its replica has stopped. The "
+		    "command status shows why.", donor->nodeid);
 	order_require(donor, error);
 	return donor;
 }

@@ -210,6 +210,9 @@ group_show(const struct group *group)
 	if (value[LOST] != 0)
 		printf("\n  An earlier state is LOST%s.",
 		    summary.origin != 0 ? ", and this one began empty" : "");
+	if (value[READY] != 0 && value[LEADER] == 0)
+		fputs("\n  No replica leads. After a failure, the next leader waits for the lease.",
+		    stdout);
 	if (value[READY] != 0)
 		survival_show(&summary);
 	printf("\n%6s %8s  %-11s %-6s %11s %11s %11s %8s  %s %11s\n", "node", "pid", "state",
