@@ -353,7 +353,7 @@ mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable 
 mutant 1 "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
     durable 'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
 REPLICA_KIND=0
-mutant 1118 "the longest log wins, whatever its term" "$lost" rivals \
+mutant 1712 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
 mutant 77 "the voters change without the old ones" "$lost|one leader|terms" election \
     '!verdict->founds || (election_is_swift' '(election_is_swift'

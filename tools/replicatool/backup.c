@@ -14,6 +14,7 @@
 #include "tools/replicatool/replicatool.h"
 
 #define ATTEMPTS_MAX	5
+#define FAILURE_KEPT_NS	(3 * SEC_NS)	/* a replica repeats the failure of a snapshot for 2 s */
 #define PIECE_BYTES_MIN	(8u << 10)	/* A flood of commands must not starve the transfer. */
 #define USUAL_LEASE_NS	SEC_NS
 
@@ -194,12 +195,14 @@ donors_try(const struct group *group, const struct member *first, struct backup 
 			break;
 		fprintf(stderr, PROGRAM ": The snapshot has failed on node %" PRIu32 ", perhaps "
 		    "because it took too long. Trying again.\n", donor->nodeid);
-		begin_ns = clock_now_ns();
+		begin_ns = clock_now_ns() + FAILURE_KEPT_NS;
+		while (clock_now_ns() < begin_ns)
+			channel_pause();
 		error = donor_try(donor, backup, path);
 	}
 	if (error == CS_ERR_FAILED_OPERATION && member_is_ready(donor))
-		fail("The snapshot has failed on node %" PRIu32 ", or its replica has stopped. The "
-		    "command status shows why.", donor->nodeid);
+		fail("The replica on node %" PRIu32 " cannot do this: its snapshot has failed, or "
+		    "it has stopped; see its status.", donor->nodeid);
 	order_require(donor, error);
 	return donor;
 }
