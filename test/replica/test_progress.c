@@ -53,6 +53,7 @@ first_snapshot_fails(void)
 	first_start_prepare("a failed first start");
 	nodes[0].snapshots = SNAPSHOT_HANGS;
 	meet("012", true);
+	check(says(&nodes[0], "makes the first snapshot"), "the status names the snapshot");
 	check(marks_due() == 0, "no marker is due while the first snapshot is made");
 	core_snapshot_made(&nodes[0].core, NULL, 0, now_ns);
 	time_pass(100, true);
@@ -141,6 +142,22 @@ joiner_is_in_changed(void)
 }
 
 static void
+only_donor_hangs(void)
+{
+	scene_begin("snapshot() hangs in one of two donors", "");
+	time_pass(3000, true);
+	nodes[2].snapshots = SNAPSHOT_HANGS;
+	node_wipe(&nodes[1]);
+	meet("012", true);
+	nodes[2].hangs = nodes[2].core.offer.in_callback = true;
+	time_pass(15000, true);
+	check(says(&nodes[1], "hangs on node 3, or is slow"), "the status names that donor");
+	time_pass(20000, true);
+	check(says(&nodes[1], "the group stops"), "it warns that the group needs that vote");
+	check(acknowledges(0) && nodes[0].core.offer.state == OFFER_NONE, "the leader goes on");
+}
+
+static void
 wiped_and_absent(void)
 {
 	scene_begin("one replica is wiped, and one is off", "");
@@ -186,6 +203,7 @@ main(void)
 	founder_does_not_dispatch();
 	joiner_does_not_dispatch();
 	joiner_is_in_changed();
+	only_donor_hangs();
 	wiped_and_absent();
 	warning_changes();
 	printf("1..%d\n", count);

@@ -360,6 +360,27 @@ failure_explain(const struct core *core)
 	    "it.", core->failed, true };
 }
 
+/* A replica whose snapshot() hangs still votes, and without a directory its end loses that vote. */
+static const char *
+hang_explain(const struct core *core, const struct voter *stuck)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+	bool donor_awaits_turn = false;
+
+	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
+		if (v->id == core->fetch.donor)
+			donor_awaits_turn = v->claim != 0 && (v->health & HEALTH_HAS_TURN) == 0;
+	if (!donor_awaits_turn)
+		return "The replica waits for the state. The callback snapshot hangs on node #, or "
+		    "is slow.";
+	if ((stuck->traits & TRAIT_DISK) != 0)
+		return "The replica waits for the state. The callback snapshot hangs on node #, "
+		    "and the last working replica is not asked for one. If it never returns, "
+		    "restart that program.";
+	return "The callback snapshot hangs on node #, and the last working replica is not asked "
+	    "for one. If you end that program, the group stops until corosync-replicatool restart.";
+}
+
 static struct why
 fetch_explain(const struct core *core)
 {
@@ -380,8 +401,12 @@ fetch_explain(const struct core *core)
 		why.text = "The replica waits for the state, because the program on node # does "
 		    "not dispatch, or hangs in a callback.";
 		why.number = idle->nodeid;
+	} else if (core->restoring == RESTORE_OWN) {
+		why.text = "The replica makes the first snapshot, with which all replicas begin.";
 	} else if (!fetches && loads) {
 		why.text = "The replica restores the snapshot of its directory.";
+	} else if (!fetches && core->restoring == RESTORE_RUNS) {
+		why.text = "The replica has got the state, and its callback restore runs.";
 	} else if (!fetches && core->restoring == RESTORE_NONE && core->applied < core->commit) {
 		why.text = "The replica replays the commands of its log.";
 	} else if (core->fetch.refuser_nodeid != 0) {
@@ -390,9 +415,7 @@ fetch_explain(const struct core *core)
 		why.text = "The replicas that have the state stand at a failed command. Use "
 		    "corosync-replicatool failed to see it, and skip to go on.";
 	} else if (stuck != NULL && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
-		why.text = "The replica waits for the state. The callback snapshot hangs on node "
-		    "#, and the last working replica is not asked for one. If it never returns, "
-		    "restart that program.";
+		why.text = hang_explain(core, stuck);
 		why.number = stuck->nodeid;
 	}
 	return why;
