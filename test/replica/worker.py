@@ -65,7 +65,7 @@ class Worker:
         self.numbers, self.slow_numbers = itertools.count(1), itertools.count()
         self.acknowledged = 0
         self.last_line = self.last_deadline = None
-        self.is_idle = False
+        self.is_idle = self.loop_ends = False
         self.lead_lock = threading.RLock()
 
     def arguments(self):
@@ -99,6 +99,7 @@ class Worker:
         if fault == "raising":
             raise RuntimeError("a bug")
         if fault == "exiting":
+            self.loop_ends = self.options.asyncio
             sys.exit(1)
         return fault == "failing"
 
@@ -131,8 +132,12 @@ class Worker:
         return "text" if self.fails("digest") else WORDS.pack(*self.state)
 
     def changed(self, status):
+        """An exit that ends the event loop closes the replica, which then hands over."""
         self.status_print(status)
-        return nothing() if self.fails("changed") else None
+        if self.fails("changed"):
+            return nothing()
+        if self.loop_ends and not status.leader_until:
+            self.step_down(lambda: None)
 
     def status_print(self, status):
         role = "leads" if status.leader_until else "follows" if status.leader else "alone"
