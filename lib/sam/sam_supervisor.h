@@ -143,7 +143,8 @@ bool sam_daemon_quorate(const struct sam_daemon *daemon);
 bool sam_daemon_confirms_quorum(const struct sam_daemon *daemon);
 /* Clears `outage_seen`, unless an outage lasts. */
 void sam_daemon_forget_outages(struct sam_daemon *daemon);
-/* Has the daemon answered the last question?  False if it still may. */
+/* Returns true if the daemon has answered the last question, has refused the connection, or is too
+ * old to answer.  Returns false while an answer is due or the daemon cannot be reached. */
 bool sam_daemon_has_answered(const struct sam_daemon *daemon);
 uint64_t sam_daemon_deadline(const struct sam_daemon *daemon);
 int sam_daemon_fd(const struct sam_daemon *daemon);	/* -1: none */

@@ -40,7 +40,7 @@ def async_refuse(name: str, result: object) -> None:
 
 
 def deferred_refuse(name: str, result: object) -> None:
-    """Check the result of a callback that nobody uses, so that a generator would not run either."""
+    """Raise TypeError if the callback returned a coroutine or generator, which would never run."""
     async_refuse(name, result)
     if isinstance(result, GeneratorType):
         raise TypeError(f"{name}() must not be a generator")

@@ -417,7 +417,8 @@ class Machine:
     def _release_prevent(self, longest: float) -> float:
         """Keep a failed leader's lease from ending early, and return the seconds of the wait.
 
-        A wait is better than a stop, because the others may still need the state of this replica.
+        Waiting is preferred, because the others may still need the state of this replica.  If the
+        wait would exceed `longest` and the library can stop the replica, it is stopped instead.
         """
         rest = self._release_time - time.monotonic()
         if rest <= 0 or (rest > longest and self._faults.stop("changed")):

@@ -134,8 +134,9 @@ donor_fitness(const struct hello *hello)
 	    : hello_has(hello, HELLO_DECLINES) ? FIT_DECLINES : FIT;
 }
 
-/* A donor also declines the lead while its snapshot() is slow, so that is no reason to leave it.
- * fetch_tick() replaces one that hangs. */
+/* Returns whether the present donor is kept although a fitter one may exist.  A donor declines the
+ * lead while its snapshot() is slow, so that is no reason to leave it.  fetch_tick() replaces one
+ * that hangs. */
 static bool
 donor_stays(const struct core *core, const struct hello *donor, enum fitness best)
 {
@@ -146,8 +147,9 @@ donor_stays(const struct core *core, const struct hello *donor, enum fitness bes
 	return donor_fitness(donor) != FIT_FAILED && !may_go;
 }
 
-/* The choice differs between replicas and attempts.  A slow snapshot() costs a leader its lead, so
- * the leader is the last one to be tried. */
+/* Keeps the present donor if it may stay.  Otherwise it chooses among the fittest replicas, and the
+ * choice differs between recipients and attempts.  Among those the leader comes last, because a
+ * slow snapshot() would cost it the lead. */
 static const struct hello *
 donor_choose(const struct core *core, const struct verdict *verdict)
 {
@@ -357,7 +359,8 @@ fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	}
 }
 
-/* The first snapshot that completes is taken, even from a donor that was given up. */
+/* If the donor is still busy and its draft is not growing, this switches to a replica that has
+ * finished making a snapshot.  That may be a donor that was given up earlier. */
 static void
 donor_switch(struct core *core, uint64_t now_ns)
 {

@@ -11,7 +11,7 @@
 #define PROGRAM_HANG_NS	(10 * SEC_NS)
 #define PROBE_NS	(3 * SEC_NS)	/* between two wake-ups of a leader's program */
 #define PROBE_LEASES	2
-#define DISPATCH_NS	(2 * SEC_NS)	/* so long may a snapshot or restore await the program */
+#define DISPATCH_NS	(2 * SEC_NS)	/* then the status reports a missing dispatch */
 #define SWITCH_NS_MAX	SEC_NS		/* for an asker to turn to another donor */
 
 static uint64_t
@@ -77,7 +77,8 @@ program_probe(struct core *core, uint64_t now_ns)
 	health->unresponsive = has_lasted(health, health->probe_ns, limit_ns);
 }
 
-/* A restore may first wait for the store, and both wait for other work on the state. */
+/* Notes since when a snapshot or restore has waited for the program to dispatch.  Time that it
+ * waits for the store or for other work on the state does not count. */
 static void
 dispatch_watch(struct core *core, uint64_t now_ns)
 {

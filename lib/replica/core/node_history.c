@@ -58,7 +58,8 @@ core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_
 		core_renew(core, new_id);
 }
 
-/* Until its first snapshot is made, a first start has no state that could be lost. */
+/* Returns whether the daemon should record now that there is a state.  Until its first snapshot is
+ * made, a first start has no state that could be lost. */
 bool
 core_mark_is_due(const struct core *core)
 {

@@ -54,7 +54,8 @@ promise_add(struct lease *lease, uint64_t holder, uint64_t end_ns)
 	assert(end_ns <= most(lease->holder_ns, promises_end_ns(lease)));
 }
 
-/* A replica that has read another directory may know a holder already. */
+/* Resumes the promises that the directory has stored.  A running replica that has switched to
+ * another directory may know a holder already, and then keeps that one. */
 void
 promises_resume(struct core *core, uint64_t now_ns)
 {
@@ -82,9 +83,10 @@ promise_inherit(struct core *core, uint64_t holder, uint64_t end_ns)
 		promise_add(&core->lease, is_for_last_process ? NOBODY : holder, end_ns);
 }
 
-/* The elected log has a later view, whose round has inherited each promise that a lease rested on.
- * So the owner of that log knows which of them remain.  There is one exception.  A replica that has
- * crashed as the leader releases the promises in its name, and has them among its unnamed ones. */
+/* Returns whether the round may ignore the promises in this answer.  It may if the elected log has
+ * a later term, because the owner of that log has inherited every promise that a lease rested on.
+ * The exception is a replica that releases a promise which that owner has made to it.  It may have
+ * crashed as the leader, and then only its own unnamed promises still protect its old lease. */
 static bool
 promises_are_outdated(const struct verdict *verdict, const struct hello *hello, bool may_release)
 {

@@ -112,8 +112,8 @@ rival_find(const struct round *round, const struct hello *log)
 	return NULL;
 }
 
-/* The operator may choose this replica next.  Its last entries may be acknowledged although it has
- * not heard of that, and then the chosen history must have them. */
+/* Notes how many entries of the own log other members have committed.  If the operator then chooses
+ * this replica, the chosen history must have them, because they may have been acknowledged. */
 void
 rivals_vouch(struct core *core)
 {

@@ -360,7 +360,8 @@ failure_explain(const struct core *core)
 	    "it.", core->failed, true };
 }
 
-/* A replica whose snapshot() hangs still votes, and without a directory its end loses that vote. */
+/* Returns the reason for a wait while snapshot() hangs in `stuck`.  That replica still votes, and
+ * without a directory its end loses that vote. */
 static const char *
 hang_explain(const struct core *core, const struct voter *stuck)
 {
