@@ -140,6 +140,8 @@ mutant - "a restart waits with its marker" "a failed restart" node_history \
     'core->start != REPLICA_START_OPERATOR && ' ''
 mutant - "a replica that restores is chosen as the leader" "a new replica does not dispatch" lease \
     ' || restores' ''
+mutant - "a chosen replica drops entries that another has committed" "a choice among rivals" round \
+    'rivals_vouch(core);' ''
 
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
@@ -199,8 +201,6 @@ REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
-mutant 123001576 "a chosen replica drops entries that another has committed" "loss" round \
-    'rivals_vouch(core);' ''
 mutant 23 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
 mutant 106 "new directories begin as LOST without the last node" "loss" election \

@@ -176,6 +176,38 @@ wiped_and_absent(void)
 	check(acknowledges(2), "all go on when the missing one returns");
 }
 
+/* Replica 0 is rolled back, and then stores a command whose commit only replica 1 learns.  The log
+ * of replica 2 has a higher term, and contains all that replica 0 knows to be committed. */
+static void
+choice_among_rivals(void)
+{
+	static struct node image;
+
+	scene_begin("a choice among rivals", "");
+	time_pass(3000, true);
+	image = nodes[0];
+	assert(image.core.log.slots == NULL && image.core.offer.snapshot.data == NULL);
+	for (int i = 0; i < 3; i++) {
+		meet("02", false);
+		(void) acknowledges(2);
+	}
+	core_free(&nodes[0].core);
+	nodes[0] = image;
+	nodes[0].group = NULL;
+	meet("01", false);
+	nodes[0].misses = WIRE_ACK;
+	(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
+	time_pass(10, true);
+	nodes[0].misses = 0;
+	check(nodes[1].acknowledged == 1 && nodes[0].state == 0, "one knows of the commit");
+	meet("012", true);
+	time_pass(2000, true);
+	check(nodes[0].core.awaits_choice, "the replicas wait for a choice");
+	core_choose(&nodes[0].core);
+	time_pass(2000, true);
+	check(nodes[0].state == 1 && !nodes[1].core.stopped, "the chosen history has the command");
+}
+
 static void
 warning_changes(void)
 {
@@ -205,6 +237,7 @@ main(void)
 	joiner_is_in_changed();
 	only_donor_hangs();
 	wiped_and_absent();
+	choice_among_rivals();
 	warning_changes();
 	printf("1..%d\n", count);
 	return failed;
