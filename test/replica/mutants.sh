@@ -146,10 +146,10 @@ mutant - "a chosen replica drops entries that another has committed" "a choice a
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant 15 "the younger history wins" "majority" election \
+mutant 6 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
-mutant 34 "a start forgets that commands may have been applied" "skip" durable \
+mutant 72 "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
 REPLICA_MISTAKE=skip-rolled-back
 mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \
@@ -165,7 +165,7 @@ mutant 1 "one record skips a command" "record" suspect \
     'return voters_are_majority(voters, count);' 'return count > 0;'
 mutant 2 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
-mutant 1 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
+mutant 2 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 REPLICA_MISTAKE=missing
 mutant 63 "replicas start empty in spite of wait_if_lost" "loss" hello \
@@ -185,23 +185,23 @@ mutant 1 "a late record costs a directory its vote" "progress" durable \
 REPLICA_MISTAKE=ancestor
 mutant 1 "an ancestor stops the serving replica" "ancestor" election \
     'rivals_are_ancestors(round, hello)' 'false'
-mutant 2 "each older history is an ancestor" "ancestor" rivals \
+mutant 3 "each older history is an ancestor" "ancestor" rivals \
     '.proven >= hello->says.length' '.proven > 0'
 REPLICA_MISTAKE=deployment
 mutant 2 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
 REPLICA_MISTAKE=thin-link
-mutant 3 "a transfer ignores its window" "transfer" offer \
+mutant 1 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
-mutant 3 "the window of a transfer ignores the delay" "transfer" pace \
+mutant 1 "the window of a transfer ignores the delay" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' 'NEVER'
-mutant 5 "the window of a transfer does not grow" "transfer" pace \
+mutant 7 "the window of a transfer does not grow" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
-mutant 23 "a restore waits for all replicas" "restore" view \
+mutant 17 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
 mutant 106 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
@@ -221,9 +221,9 @@ mutant 2 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
 mutant 122 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
     'return 2 * weight > voters_total' 'return 2 * weight >= voters_total'
-mutant 211 "a majority of empty replicas starts" "$lost" election \
+mutant 12 "a majority of empty replicas starts" "$lost" election \
     'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
-mutant 31 "a replica that returns keeps the commands that only it has" "$lost" fetch \
+mutant 4 "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
     'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
 mutant 1 "a command that was sent is reported as not applied" "outcome" requests \
@@ -237,9 +237,9 @@ mutant 3 "a barrier ends before the commands in front of it" "real time" request
 		request_finish(core, &core->requests.open, job);
 		job->outcome = REPLICA_APPLIED;
 	} else if (changed_is_next(core, now_ns)) {'
-mutant 10 "a snapshot claims the commands that were not applied yet" "$lost" requests \
+mutant 26 "a snapshot claims the commands that were not applied yet" "$lost" requests \
     'snapshot.index = core->applied' 'snapshot.index = core->commit'
-mutant 4 "a draft counts without its sums" "snapshot" fetch \
+mutant 5 "a draft counts without its sums" "snapshot" fetch \
     'if (sum == ' 'if (true || '
 mutant 2 "a new leader does not wait for the last one" "one leader" lease \
     'now_ns < promises_end_ns(lease) || ' ''
@@ -270,17 +270,17 @@ REPLICA_LARGE=no
 export REPLICA_SLOW=yes
 mutant 1 "only bytes limit the backlog" "backlog" backlog \
     'if (backlog->ahead >= backlog->window) {' 'if (false) {'
-mutant 8 "a slow sender waits for its own program" "service" backlog \
+mutant 6 "a slow sender waits for its own program" "service" backlog \
     'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
 mutant 1 "a slow majority counts as behind" "harm" backlog \
     'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
-mutant 8 "a replica behind the majority keeps the lead" "report" backlog \
+mutant 6 "a replica behind the majority keeps the lead" "report" backlog \
     'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
-mutant 8 "a slow leader gives up its lease at once" "harm" backlog \
+mutant 6 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
-mutant 3 "an old backlog stops all commands" "service" backlog \
+mutant 6 "an old backlog stops all commands" "service" backlog \
     'if (backlog->earned < price)' 'if (true)'
-mutant 3 "a committed barrier has no timeout" "timeout" requests \
+mutant 6 "a committed barrier has no timeout" "timeout" requests \
     'if (request->head.len != WIRE_BARRIER)' ''
 mutant 1 "a donor keeps the entries of a long replay" "replay" backlog \
     'backlog->stale = backlog->aging;' ''
@@ -291,19 +291,19 @@ unset REPLICA_SLOW
 export REPLICA_DISPUTE=yes
 mutant 3 "a copy decides a dispute" "one order" fetch \
     '!snapshot_is_first(&core->view, snapshot)' 'false'
-mutant 3 "a directory forgets that its state is unconfirmed" "one order" durable \
+mutant 10 "a directory forgets that its state is unconfirmed" "one order" durable \
     'hello_has(&hello, HELLO_UNCONFIRMED)' 'false'
 mutant 12 "a copy is confirmed without the absent voters" "one order" check \
     'most(voters->count, core->member_count)' 'core->member_count'
 mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
-mutant 190 "a donor keeps no more entries during a dispute" "one order" core \
+mutant 142 "a donor keeps no more entries during a dispute" "one order" core \
     'core->is_undecided ? core->settings.dispute_keep_bytes : 0' '0'
 unset REPLICA_DISPUTE
 export REPLICA_ABSENCE=yes
-mutant 51 "a snapshot replaces one side of a dispute" "dispute" fetch \
+mutant 24 "a snapshot replaces one side of a dispute" "dispute" fetch \
     '!check_admits_snapshot(core)' 'false'
-mutant 48 "a directory forgets a dispute" "dispute" durable \
+mutant 91 "a directory forgets a dispute" "dispute" durable \
     'hello_has(&hello, HELLO_UNDECIDED)' 'false'
 unset REPLICA_ABSENCE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \
@@ -316,7 +316,7 @@ mutant 5 "a restart forgets the promises to the leader" "one leader" durable \
     'disk->owes = true;' ''
 mutant 1 "a directory says that each process has released" "one leader" hello \
     'lease_has_ended(core) ?' 'true ?'
-mutant 24 "a promise to the last process lets the next one lead" "one leader" promises \
+mutant 48 "a promise to the last process lets the next one lead" "one leader" promises \
     'is_for_last_process ? NOBODY : holder' 'holder'
 mutant 48 "the promises of a crashed leader are outdated" "one leader" promises \
     ' && !(is_named && may_release)' ''
@@ -329,11 +329,11 @@ mutant 3 "a directory forgets the holder" "handover" hello \
     'HELLO_BOUNDS | (' '('
 mutant 6 "a directory forgets the release" "handover" durable \
     'HELLO_BOUNDS) || !hello_has(hello, HELLO_RELEASES)' 'HELLO_BOUNDS) || true'
-mutant 3 "outdated promises are inherited" "handover" promises \
+mutant 15 "outdated promises are inherited" "handover" promises \
     'return is_regular &&' 'return false &&'
 mutant 15 "an earlier holder loses its name" "handover" promises \
     'if (lease->former_ns <= now_ns)' 'if (true)'
-mutant 15 "a holder that closes gets promises" "handover" lease \
+mutant 36 "a holder that closes gets promises" "handover" lease \
     'lease->is_idle = lease->vacant' 'lease->is_idle = false'
 REPLICA_TRIAL=3
 mutant 3 "the leader is the first donor" "slow state" fetch \
@@ -357,7 +357,7 @@ mutant 1712 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
 mutant 77 "the voters change without the old ones" "$lost|one leader|terms" election \
     '!verdict->founds || (election_is_swift' '(election_is_swift'
-mutant 10 "the leader leads a little longer than its lease" "one leader" lease \
+mutant 18 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 driver=mistakes seed_count=100
 mutant 1 "the simulator never makes a program immune" "coverage" crashes \
