@@ -54,6 +54,15 @@ missing_is_pending(const struct totem *t, uint32_t slot)
 	return missing_is_recent(t, t->watch[slot].missing.seen_ns);
 }
 
+/* Returns whether further evidence would continue the earlier one, and so keep its deadline. */
+static bool
+is_remembered(const struct totem *t, uint32_t slot)
+{
+	const struct missing *missing = &t->watch[slot].missing;
+
+	return missing_is_recent(t, ns_later(missing->seen_ns, missing->hidden_ns));
+}
+
 /* A node that has committed to the running ring has shown that it does not prevent its forming. */
 static bool
 is_disproved(const struct totem *t, uint32_t slot)
@@ -88,7 +97,7 @@ missing_elsewhere_ns(const struct totem *t, uint32_t slot)
 {
 	uint64_t seen_ns = 0;
 
-	for (uint32_t other = 1; other < t->peer_count && t->missing.has_evidence; other++)
+	for (uint32_t other = SELF; other < t->peer_count && t->missing.has_evidence; other++)
 		if (other != slot)
 			seen_ns = ns_later(seen_ns, t->watch[other].missing.seen_ns);
 	return seen_ns;
@@ -147,17 +156,22 @@ uint64_t
 missing_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct missing *missing = &t->watch[slot].missing;
+	const uint64_t need_end_ns = missing->spared_ns != 0 ? missing->spared_ns
+	    : missing->needed_ns;
 	const uint64_t from_ns = ns_later(missing->since_ns,
-	    ns_later(missing->written_ns, missing->needed_ns));
+	    ns_later(missing->written_ns, need_end_ns));
+	const uint64_t earliest_ns = ns_later(missing->earliest_ns,
+	    missing->needed_ns + probing_ns(t));
 
 	if (blocks_its_merge(t, slot, missing->kind))
 		return missing->earliest_ns;
 	if (quarantine_was_recent(t, slot) && has_short_timeout(missing->kind))
-		return ns_later(missing->earliest_ns, missing->needed_ns + probing_ns(t));
+		return earliest_ns;
 	/* A new ring or a longer recovery may bring the token back, so both are tried first. */
 	if (missing->kind == MISSING_TOKEN)
-		return from_ns + ns_later(stall_span_ns(t), t->timing.token_ns + QUICK_NS);
-	return ns_later(missing->earliest_ns, from_ns + stall_span_ns(t));
+		return ns_later(missing->needed_ns + probing_ns(t),
+		    from_ns + ns_later(stall_span_ns(t), t->timing.token_ns + QUICK_NS));
+	return ns_later(earliest_ns, from_ns + stall_span_ns(t));
 }
 
 /* If another node starts while the member writes to its disk, the member must write again.  Its
@@ -183,7 +197,7 @@ missing_add(struct totem *t, uint32_t slot, const struct missing *evidence)
 
 	cs_assert(evidence->since_ns <= t->now_ns && evidence->kind < MISSING_KIND_COUNT);
 	/* A node that joins cannot know for how long the other ring has needed that member. */
-	if (!missing_is_pending(t, slot))
+	if (!is_remembered(t, slot))
 		*missing = (struct missing) { .since_ns = NEVER, .earliest_ns = NEVER,
 		    .needed_ns = nodebits_has(&t->ours->set, slot) ? 0 : t->now_ns };
 	/* Once the shortest wait has passed, another attempt does not restart it. */
@@ -382,10 +396,36 @@ is_pair(const struct totem *t)
 	return nodebits_count(&inside) == 2;
 }
 
+/* While the token is lost with a silent member, no evidence against other members can arise. */
+static bool
+is_hidden(const struct totem *t, uint32_t slot)
+{
+	for (uint32_t other = 1; other < t->peer_count; other++)
+		if (other != slot && missing_concerns(t, other)
+		    && peer_grade(t, other) == GRADE_SILENT)
+			return true;
+	return false;
+}
+
+/* M3.  Notes until when the ring needs the node for quorum, and when that has first ended. */
+static void
+need_look(struct totem *t, uint32_t slot)
+{
+	struct missing *missing = &t->watch[slot].missing;
+
+	if (!missing_may_exclude(t, slot, /* answered_ns= */ 0)) {
+		missing->needed_ns = t->now_ns;
+		t->missing.is_undecided |= missing_is_pending(t, slot);
+	} else if (missing->spared_ns == 0) {
+		missing->spared_ns = missing->needed_ns;
+	}
+	cs_assert(missing->spared_ns <= missing->needed_ns);
+}
+
 void
 missing_look(struct totem *t)
 {
-	bool is_pending = false;
+	bool has_evidence = false;
 
 	if (!t->missing.has_evidence)
 		return;
@@ -394,16 +434,17 @@ missing_look(struct totem *t)
 	for (uint32_t slot = SELF; slot < t->peer_count; slot++) {
 		const uint64_t length = t->peer[slot].lease.promised_ns;
 
-		is_pending |= missing_is_pending(t, slot);
-		if (slot == SELF || !missing_is_pending(t, slot))
+		if (!is_remembered(t, slot))
 			continue;
-		if (!missing_may_exclude(t, slot, /* answered_ns= */ 0)) {
-			t->watch[slot].missing.needed_ns = t->now_ns;
-			t->missing.is_undecided = true;
-		}
+		has_evidence = true;
+		if (is_hidden(t, slot))
+			t->watch[slot].missing.hidden_ns = t->now_ns;
+		if (slot == SELF)
+			continue;
+		need_look(t, slot);
 		if (peer_is_member(t, slot))
 			t->missing.limits |= missing_promise_ns(t, slot, length) < length;
 	}
-	if (!is_pending)
+	if (!has_evidence)
 		missing_forget_all(t);
 }

@@ -39,6 +39,8 @@ struct missing {		/* the evidence that one node blocks the ring (missing.c) */
 	uint64_t since_ns, seen_ns;	/* the first and the latest evidence */
 	uint64_t written_ns;	/* when its first disk write ended; or 0 */
 	uint64_t needed_ns;	/* when the ring last needed the node for quorum; or 0 */
+	uint64_t spared_ns;	/* when such a need first ended; or 0 */
+	uint64_t hidden_ns;	/* when a silent member last prevented further evidence; or 0 */
 	uint64_t observed_ns;	/* the latest evidence that this node has found itself */
 	uint64_t earliest_ns;	/* No verdict comes sooner, however short the timeout is. */
 };
