@@ -331,6 +331,35 @@ START_TEST(missing_frame_excuses_unreliable_member)
 }
 END_TEST
 
+/* This node lacks a frame, so the stall is not the fault of a member that loses a few probes. */
+START_TEST(own_missing_frame_excuses_unreliable_member)
+{
+	struct totem *t = stalled_for(20 * SEC_NS, STANDING_SICK);
+	struct answers *answers = &t->peer[DEGRADED].paths.answers;
+
+	answers->gap_share = 500;
+	answers->gap_ns = t->now_ns;
+	ck_assert(is_blamed(t, DEGRADED));
+	missing_observe_node(t, SELF, MISSING_DATA, t->now_ns);
+	ck_assert(!is_blamed(t, DEGRADED));
+}
+END_TEST
+
+/* A report that a member prevents a ring may arrive after that ring has formed with it. */
+START_TEST(running_ring_disproves_evidence)
+{
+	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
+
+	t->state = TOTEM_GATHER;
+	missing_observe_node(t, DEGRADED, MISSING_COMMIT, t->now_ns);
+	ck_assert(missing_is_current(t, DEGRADED));
+	t->state = TOTEM_OPERATIONAL;
+	ck_assert(!missing_is_current(t, DEGRADED));
+	missing_observe_node(t, DEGRADED, MISSING_DATA, t->now_ns);
+	ck_assert(missing_is_current(t, DEGRADED));
+}
+END_TEST
+
 /* All peers lose one probe in eight, and one of them has also had an outage of 32 probes. */
 START_TEST(past_outage_is_no_heavy_loss)
 {
@@ -408,6 +437,8 @@ main(void)
 	tcase_add_test(tc, accusation_ends_with_its_ring);
 	tcase_add_test(tc, commit_keeps_its_shortest_wait);
 	tcase_add_test(tc, missing_frame_excuses_unreliable_member);
+	tcase_add_test(tc, own_missing_frame_excuses_unreliable_member);
+	tcase_add_test(tc, running_ring_disproves_evidence);
 	tcase_add_test(tc, past_outage_is_no_heavy_loss);
 	tcase_add_test(tc, old_frames_outlast_the_first_echo);
 	tcase_add_test(tc, accusation_of_later_ring_is_not_adopted);
