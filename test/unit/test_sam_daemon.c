@@ -317,7 +317,7 @@ END_TEST
 
 /* --- outages --- */
 
-/* One that has ended is remembered, and one that lasts cannot be forgotten. */
+/* SAM remembers an outage after its end.  The caller can clear that record only after the end. */
 START_TEST(outage_lasts_until_quorum_is_reported)
 {
 	connect_with(TIMEOUT_MS, true);
