@@ -24,10 +24,14 @@ daemon_on_storage(void *host, int error)
 
 	if (error == -EINPROGRESS)
 		log_line(LOG_SUBSYS_STATE, LOG_WARNING, "The ring number is being written to %s"
-		    " for more than %u s: the disk is slow or hangs.  Until the disk answers, this "
+		    " for more than %u s: the disk is slow or hangs.  Meanwhile this "
 		    "node cannot join a new ring, and nodes that start may have to wait.",
 		    d->instance.state_dir,
 		    (unsigned int) (SHELL_STORAGE_SLOW_NS / 1000000000));
+	else if (error == -ETIME)
+		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The write of the ring number to %s has timed "
+		    "out: the disk is slow or hangs.  This node joins new rings without waiting "
+		    "for it.", d->instance.state_dir);
 	else if (error < 0)
 		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The ring number cannot be written to %s: %s.  "
 		    "The ring is not affected, and the daemon keeps trying.",

@@ -77,7 +77,7 @@ struct shell_config {
 	/* The name of a node in the node list; NULL or "": it has none. */
 	const char *(*name)(void *host, uint32_t node_id);
 	/* Ring numbers could not be stored, or can be stored again (0).  -EINPROGRESS: the disk has
-	 * not answered for SHELL_STORAGE_SLOW_NS. */
+	 * not answered for SHELL_STORAGE_SLOW_NS.  -ETIME: the ring no longer waits for it. */
 	void (*storage)(void *host, int error);
 	/* A node uses another key or cipher, or none.  The datagram may be forged. */
 	void (*stranger)(void *host, const uint8_t *data, size_t len);

@@ -3,9 +3,10 @@
  *
  * Stores the ring number and the list of holders, with one write at a time.  A later request
  * replaces an earlier one that still waits.  A failed write of the number is repeated at growing
- * intervals.
+ * intervals.  A write that outlasts the failure timeout counts as failed until it ends.
  */
 #include <errno.h>
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "exec/os/state_file.h"
@@ -17,6 +18,7 @@
 
 #define RETRY_FIRST_NS	UINT64_C(500000000)
 #define RETRY_LAST_NS	(64 * RETRY_FIRST_NS)
+#define TIMEOUT_MIN_NS	SEC_NS
 
 struct storage_values {
 	uint64_t ring_seq;
@@ -38,9 +40,10 @@ static struct {
 	struct shell *shell;
 	struct storage_values wanted;
 	bool number_due, holders_due, writing;
+	bool has_answered;				/* to a write of the number */
 	struct storage_write write;
 	int holders_error;				/* of the last write */
-	qb_loop_timer_handle late_timer, retry_timer;	/* 0: none */
+	qb_loop_timer_handle late_timer, timeout_timer, retry_timer;	/* 0: none */
 	uint64_t retry_ns;
 } disk;
 
@@ -62,12 +65,53 @@ storage_say(struct shell *shell, int error)
 	shell->storage_error = error;
 }
 
-/* A disk that hangs returns no error.  Until it answers, this node cannot join a new ring. */
+static void
+number_grant(struct shell *shell, uint64_t ring_seq)
+{
+	totem_reserved(shell->totem, shell_now_ns(), ring_seq);
+	shell_wake(shell);
+	shell_turned(shell);
+}
+
+/* A disk that hangs returns no error.  Meanwhile this node cannot join a new ring. */
 static void
 number_late(void *shell)
 {
 	disk.late_timer = 0;
 	storage_say(shell, -EINPROGRESS);
+}
+
+/* A node without a number cannot even form a ring of its own.  If the others excluded it, its
+ * Pacemaker could not record the loss of quorum, and sbd would never reset it. */
+static void
+number_time_out(void *shell)
+{
+	disk.timeout_timer = 0;
+	timer_stop(shell, &disk.late_timer);
+	storage_say(shell, -ETIME);
+	number_grant(shell, disk.wanted.ring_seq);
+}
+
+/* A daemon that is still starting blocks nobody, so it waits for its first write. */
+static void
+timers_start(struct shell *shell)
+{
+	const bool has_timed_out = shell->storage_error == -ETIME;
+	const uint64_t timeout_ns = MAX(shell->config.totem.timing.silence_ns, TIMEOUT_MIN_NS);
+
+	if (disk.late_timer == 0 && !has_timed_out)
+		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, SHELL_STORAGE_SLOW_NS,
+		    shell, number_late, &disk.late_timer);
+	if (disk.timeout_timer == 0 && disk.has_answered)
+		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_HIGH,
+		    has_timed_out ? 0 : timeout_ns, shell, number_time_out, &disk.timeout_timer);
+}
+
+static void
+timers_stop(struct shell *shell)
+{
+	timer_stop(shell, &disk.late_timer);
+	timer_stop(shell, &disk.timeout_timer);
 }
 
 static void
@@ -96,16 +140,17 @@ number_done(void *owner, void *job)
 	const struct storage_write *w = job;
 	struct shell *shell = owner;
 
+	disk.has_answered = true;
 	if (!disk.number_due)
-		timer_stop(shell, &disk.late_timer);
+		timers_stop(shell);
 	if (!disk.number_due && w->error < 0)
 		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, disk.retry_ns, shell,
 		    number_retry, &disk.retry_timer);
 	storage_say(shell, w->error);
+	if (disk.number_due)
+		timers_start(shell);
 	/* A ring must be able to form even when the disk is full.  The log has the error. */
-	totem_reserved(shell->totem, shell_now_ns(), w->values.ring_seq);
-	shell_wake(shell);
-	shell_turned(shell);
+	number_grant(shell, w->values.ring_seq);
 }
 
 static void
@@ -172,9 +217,7 @@ shell_storage_reserve(struct shell *shell, uint64_t ring_seq)
 	disk.number_due = true;
 	disk.retry_ns = RETRY_FIRST_NS;
 	timer_stop(shell, &disk.retry_timer);
-	if (disk.late_timer == 0)
-		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, SHELL_STORAGE_SLOW_NS,
-		    shell, number_late, &disk.late_timer);
+	timers_start(shell);
 	write_next();
 }
 
@@ -191,7 +234,7 @@ shell_storage_holders(struct shell *shell, const struct totem_holders *list)
 void
 shell_storage_end(struct shell *shell)
 {
-	timer_stop(shell, &disk.late_timer);
+	timers_stop(shell);
 	timer_stop(shell, &disk.retry_timer);
 	work_abandon(shell);
 	disk.shell = NULL;
