@@ -9,6 +9,8 @@
 crash_bound_ms=1000
 # The client polls for quorum, and shares the processors with all machines.
 client_delay_ms=500
+# Each client sends four messages a second, and only some are large enough for a size limit.
+large_message_ms=2000
 
 conf_value()		# KEY DEFAULT
 {
@@ -96,17 +98,31 @@ is_clean_crash()	# FAULT
 	local other until=$((injected_ms[$1] + crash_bound_ms))
 	kind_is "$1" crash || return 1
 	for other in "${!choices[@]}"; do
-		kind_is "$other" 'loss|sick|link|limit|mtu|bridge' || continue
+		kind_is "$other" 'loss|sick|link|limit|mtu|bridge|(large|multicast)_lasting' ||
+			continue
 		! was_active "$other" "${begun_ms[$1]}" "$until" || return 1
 	done
+}
+
+# A member that misses frames stays for up to 4 s even with a short failure timeout, and half as
+# long again if its own frames are lost.
+wait_bound_ms()		# FAULT
+{
+	local dice=${choices[$1]##* } fixed_ms=0
+	! kind_is "$1" '(large|multicast)_lasting' || fixed_ms=$((dice % 3 == 0 ? 4000 : 6000))
+	echo $((fixed_ms + 1000 > stall_bound_ms ? fixed_ms + 1000 : stall_bound_ms))
 }
 
 stall_end_ms()		# FAULT
 {
 	if is_clean_crash "$1"; then
 		echo $((injected_ms[$1] + crash_bound_ms))
+	elif kind_is "$1" '.*_needed'; then
+		echo "${ended_ms[$1]}"
+	elif kind_is "$1" large_lasting; then
+		echo $((injected_ms[$1] + large_message_ms + $(wait_bound_ms "$1")))
 	else
-		echo $((injected_ms[$1] + stall_bound_ms))
+		echo $((injected_ms[$1] + $(wait_bound_ms "$1")))
 	fi
 }
 

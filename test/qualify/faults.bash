@@ -6,12 +6,15 @@
 # fault, takes its cost from `spare`, and may narrow `dice`.
 #
 # A fatal fault calls doom().  Unless it is a timed pause or outage, it lasts until the cluster has
-# fenced its victims.  No other fault may get a node excluded or fenced.
+# fenced its victims.  No other fault may get a node excluded or fenced.  The kinds that end in
+# _short, _lasting and _needed are in partial_faults.bash.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
 
 harmless_kinds=(loss link limit mtu blink hiccup patience full stuck replica_crash replica_stop
-    bridge reboot arbiter pause_under outage_under sbd_disk)
-fatal_kinds=(power wipe crash hang freeze partition cable cut sick pause_over outage_over)
+    bridge reboot arbiter pause_under outage_under sbd_disk
+    large_short large_needed band_short multicast_short disk_short disk_lasting)
+fatal_kinds=(power wipe crash hang freeze partition cable cut sick pause_over outage_over
+    large_lasting multicast_lasting)
 
 # --- costs ----------------------------------------------------------------------------------------
 

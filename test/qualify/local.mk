@@ -5,7 +5,8 @@ EXTRA_DIST += test/qualify/qualify test/qualify/life.test test/qualify/machines.
 	test/qualify/crash-is-stop.mutant test/qualify/quorum-for-a-third.mutant \
 	test/qualify/sbd-serves-again.mutant test/qualify/short-silence.mutant \
 	test/qualify/schedule.bash test/qualify/bounds.bash test/qualify/verdict.test \
-	test/qualify/README.md test/qualify/early-timeout.mutant test/qualify/by-hand
+	test/qualify/README.md test/qualify/early-timeout.mutant test/qualify/by-hand \
+	test/qualify/partial_faults.bash
 TESTS += test/qualify/verdict.test
 
 # A directory of packages to test instead of new ones.

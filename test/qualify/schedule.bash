@@ -6,11 +6,13 @@
 #	choices			the kind, the two nodes and the dice
 #	begun_ms, ended_ms	times before the fault began and after it ended
 #	injected_ms		for a fault that may stall the ring, when it was fully in effect
+# A fault that stops other nodes notes the times in stopped_ms and returned_ms, by their numbers.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
 
 faults_forget()
 {
 	choices=() begun_ms=() injected_ms=() ended_ms=() doomed_ms=() causes=() sides=()
+	stopped_ms=() returned_ms=() has_survivor=''
 	victims=() starved=() two_sides_allowed='' unwritable='' round_losses=0
 }
 

@@ -168,7 +168,7 @@ fence_await()
 	checked "the victims are fenced"
 	await "the victim of fault $id is switched off" or_wait is_decided
 	if ! side_is_off; then
-		victims[a]=$id
+		victims[a]=$id has_survivor=yes
 		return
 	fi
 	for i in "${losers[@]}"; do
@@ -257,6 +257,12 @@ was_rebooted()		# I UNTIL
 	return 1
 }
 
+# Whether a fault of another node's disk has had this one stopped for a part of that time.
+was_halted()		# I FROM UNTIL
+{
+	[ -n "${stopped_ms[$1]-}" ] && ((stopped_ms[$1] <= $3 && returned_ms[$1] >= $2))
+}
+
 # Prints when the command of this round last stopped that daemon, and fails if it has not.
 daemon_stop_ms()	# I UNTIL
 {
@@ -300,7 +306,8 @@ exclusions_check()
 		! is_victim_at "$i" "$time" || continue
 		# A victim that is cut off loses all others.
 		! is_victim_at "$observer" "$time" || continue
-		if was_rebooted "$i" "$time" || daemon_stop_ms "$i" "$time" > /dev/null; then
+		if was_rebooted "$i" "$time" || was_halted "$i" "$time" "$time" ||
+		    daemon_stop_ms "$i" "$time" > /dev/null; then
 			excused "the leave of a stopped daemon is lost"
 		else
 			needless[i]="by n$observer at $time"
@@ -319,11 +326,12 @@ client_lines()		# I
 	find "$work/share/seen" -name "*-n$1" -newer "$work/conf" | sort | xargs -r -d '\n' cat
 }
 
-# Whether a reboot or the command took the daemon away for a part of that time.
+# Whether a fault or the command took the daemon away for a part of that time.
 was_down()		# I FROM UNTIL
 {
 	local stop_ms
 	! was_rebooted "$1" "$3" || return 0
+	! was_halted "$@" || return 0
 	stop_ms=$(daemon_stop_ms "$1" "$3") || return 1
 	client_lines "$1" | awk -v stop="$stop_ms" -v from="$2" '
 		$1 == "self" { is_new = 1 }
@@ -380,7 +388,8 @@ new_ring_check()	# VICTIM
 # quorum.  Such a line covers half a second, or more if the question itself had to wait.
 waits_print()		# I FAULT
 {
-	client_lines "$1" | awk -v last="${doomed_ms[$2]}" -v end="${ended_ms[$2]}" -v now="$(ms)" '
+	local since=${doomed_ms[$2]-${injected_ms[$2]}}
+	client_lines "$1" | awk -v last="$since" -v end="${ended_ms[$2]}" -v now="$(ms)" '
 		function wait_until(time) {
 			if (last < end && time - last > 1000) printf "%.0f %.0f\n", last, time
 		}
@@ -393,13 +402,13 @@ waits_print()		# I FAULT
 		END { wait_until(now) }'
 }
 
-# If the victim may stay a member, the bound holds for each wait of each survivor.
+# If the faulty node may stay a member or try to rejoin, the bound holds for every wait.
 waits_check()		# FAULT
 {
 	local i from until deadline
 	for i in "${members[@]}"; do
 		while read -r from until; do
-			deadline=$(deadline_ms $((from + stall_bound_ms)))
+			deadline=$(deadline_ms $((from + $(wait_bound_ms "$1"))))
 			! is_absent "$i" "$from" "$deadline" || continue
 			ledger "repair ${choices[$1]%% *} $((until - from))"
 			((until <= deadline)) ||
@@ -410,11 +419,17 @@ waits_check()		# FAULT
 
 repairs_check()
 {
-	local victim
+	local victim blow
 	for victim in "${!victims[@]}"; do
 		checked "the repair is in time"
-		kind_is "${victims[victim]}" 'sick|.*_over' || new_ring_check "$victim"
-		! may_stay "${victims[victim]}" || waits_check "${victims[victim]}"
+		blow=${victims[victim]}
+		kind_is "$blow" 'sick|.*_over' || new_ring_check "$victim"
+		if may_stay "$blow" || kind_is "$blow" '.*_lasting'; then
+			waits_check "$blow"
+		fi
+	done
+	for blow in "${!injected_ms[@]}"; do
+		! kind_is "$blow" disk_lasting || waits_check "$blow"
 	done
 }
 
@@ -440,9 +455,9 @@ hits_command()		# FAULT FROM UNTIL
 	fi
 	was_active "$@" || return 1
 	case $kind in
-	blink | hiccup | patience | *_under) ;;
+	blink | hiccup | patience | *_under | large_needed) ;;
 	link | mtu) ((dice % 2 == 0)) || command_probes_ports ;;
-	loss | limit | bridge) command_probes_ports ;;
+	loss | limit | bridge | large_short | band_short) command_probes_ports ;;
 	full | stuck) command_needs_state ;;
 	replica_*) command_spares_replicas ;;
 	*) return 1 ;;
