@@ -45,6 +45,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules \
 	test/unit/test_votequorum_cases
 unit_tests += test/unit/test_votequorum_forecast test/unit/test_votequorum_verdicts
+unit_tests += test/unit/test_votequorum_client
 unit_tests += test/unit/test_work
 unit_tests += test/unit/test_shell_alerts
 unit_tests += test/unit/test_plan test/unit/test_pathset
@@ -164,6 +165,9 @@ test_unit_test_votequorum_engine_LDADD = libvotequorumparts.la libbase.la $(CHEC
 test_unit_test_votequorum_forecast_SOURCES = test/unit/test_votequorum_forecast.c \
 	exec/vqsim/cluster.c exec/vqsim/keys.c exec/vqsim/witness.c test/unit/votequorum_world.c
 test_unit_test_votequorum_forecast_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
+test_unit_test_votequorum_client_SOURCES = test/unit/test_votequorum_client.c \
+	exec/vqsim/cluster.c exec/vqsim/keys.c exec/vqsim/witness.c test/unit/votequorum_world.c
+test_unit_test_votequorum_client_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_cases_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_rules_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_verdicts_SOURCES = test/unit/test_votequorum_verdicts.c \

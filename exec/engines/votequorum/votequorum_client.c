@@ -88,17 +88,27 @@ vq_event_nodes(struct vq *vq, struct vq_client *client)
 	    head.count * sizeof ids[0]);
 }
 
+/* The table keeps a deleted node until the next ring.  Programs see it only while it is a voter. */
+static bool
+node_is_shown(const struct vq *vq, const struct vq_node *node)
+{
+	const bool is_gone = node->removed && node->state == VOTEQUORUM_NODESTATE_DEAD;
+
+	return !is_gone || vq_voter_find(vq->result.voters, node->node_id) != NULL;
+}
+
 static void
 event_quorum(struct vq *vq, struct vq_client *client)
 {
-	struct vq_wire_quorum head = { .quorate = vq->told.quorate,
-	    .count = (uint32_t) vq->node_count };
+	struct vq_wire_quorum head = { .quorate = vq->told.quorate };
 	struct vq_wire_state states[VQ_NODES_MAX];
 
-	for (size_t i = 0; i < vq->node_count; i++)
-		states[i] = (struct vq_wire_state) { vq->node[i].node_id, vq->node[i].state };
+	for (const struct vq_node *node = vq->node; node < vq->node + vq->node_count; node++)
+		if (node_is_shown(vq, node))
+			states[head.count++] = (struct vq_wire_state) { node->node_id,
+			    node->state };
 	event_send(vq, client, VQ_EVENT_QUORUM, &head.context, &head, sizeof head, states,
-	    vq->node_count * sizeof states[0]);
+	    head.count * sizeof states[0]);
 	client->awaits_state = false;
 }
 
@@ -188,7 +198,7 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 	    : ask->node_id);
 	struct vq_wire_info info = { .reply.error = CS_OK };
 
-	if (node == NULL) {
+	if (node == NULL || !node_is_shown(vq, node)) {
 		vq_reply(vq, client, CS_ERR_NOT_EXIST);
 		return;
 	}
