@@ -11,6 +11,7 @@ dist_dropin_DATA = init/zzz-restart.conf
 init/corosync.service: $(srcdir)/init/corosync.service.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) init && sed -e 's,@sbindir\@,$(sbindir),g' \
 		-e "$$(test '$(localstatedir)' = /var || echo '/^StateDirectory/d')" \
+		-e 's,@runstatedir\@,$(runstatedir),g' \
 		-e 's,@sysconfdir\@,$(sysconfdir),g' $(srcdir)/init/corosync.service.in > $@
 
 EXTRA_DIST += init/tmpfiles.conf.in
