@@ -149,7 +149,10 @@ shell_alerts_configuration(struct shell *shell, const struct totem_configuration
 	if (config->kind != TOTEM_REGULAR)
 		return;
 	for (size_t i = 0; i < config->left_count; i++)
-		if (config->left[i].how != TOTEM_CAUSE_LEFT)
+		if (config->left[i].how == TOTEM_CAUSE_LEFT)
+			shell_log(shell, "CFG", LOG_NOTICE, "Node %" PRIu32 " was shut down by "
+			    "sysadmin", config->left[i].node_id);
+		else
 			failure_say(shell);
 	alerts->failure_said = false;
 	/* Each ring numbers its frames anew. */

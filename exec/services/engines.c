@@ -143,7 +143,7 @@ activated(struct engines *set)
 	hold(set, false);
 	engines_spare_tell(set);
 	if (!set->quiet || !set->was_ready)
-		engines_log(set, "SYNC", LOG_NOTICE, "Completed service synchronization, ready to "
+		engines_log(set, "MAIN", LOG_NOTICE, "Completed service synchronization, ready to "
 		    "provide service%s.", set->quorum.quorate ? "" : " when there is quorum");
 	if (!set->was_ready)
 		set->config.ready(set->config.host);

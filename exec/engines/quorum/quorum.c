@@ -213,6 +213,11 @@ result_take(struct quorum *quorum, const struct cs_quorum *result)
 	    && quorum->total_votes == result->total_votes
 	    && quorum->quorum_votes == result->quorum_votes;
 
+	/* Alerts for Corosync 3 match this line.  The quorum provider logs the votes. */
+	if (quorate != quorum->quorate)
+		quorum->ops->log(quorum->host, LOG_NOTICE, "This node is within the %s.", quorate
+		    ? "primary component and will provide service"
+		    : "non-primary component and will NOT provide any services");
 	quorum->quorate = quorate;
 	quorum->expected_votes = result->expected_votes;
 	quorum->total_votes = result->total_votes;
