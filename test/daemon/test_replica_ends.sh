@@ -13,6 +13,18 @@ daemon_start "quorum {
 	expected_votes: 1
 }"
 
+# On a busy machine, a change of the status can wake the program before its command is committed.
+# The case `close` then tests nothing, so it gets further attempts.
+throw()			# ARGUMENT...
+{
+	for _ in 1 2 3; do
+		LD_LIBRARY_PATH=.libs "$dir/throw" "$@" > "$dir/out" 2>&1
+		status=$?
+		[ "$status" = 3 ] || break
+	done
+	return "$status"
+}
+
 cxx=${CXX:-c++}
 if case_needs "${cxx%% *}" "exceptions in callbacks"; then
 	# shellcheck disable=SC2086 # These are words.
@@ -22,8 +34,7 @@ if case_needs "${cxx%% *}" "exceptions in callbacks"; then
 	for words in apply 'done' changed close "snapshot $dir/state.data" \
 	    "apply $dir/state.data" "restore $dir/state.data"; do
 		# shellcheck disable=SC2086 # These are words.
-		LD_LIBRARY_PATH=.libs "$dir/throw" $words > "$dir/out" 2>&1 ||
-			fail "a replica does not end well after an exception in $words"
+		throw $words || fail "a replica does not end well after an exception in $words"
 	done
 fi
 

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * A replica whose callback throws an exception, which the program catches.  The exit status is 0
- * if the replica has stopped and can be closed.
+ * if the replica has stopped and can be closed, and 3 if `close` has found no committed command.
  *
  *	usage: throw apply|snapshot|restore|done|changed|close [DIRECTORY]
  */
@@ -85,7 +85,9 @@ close_throws()
 		replica_close(handle, 30000, nullptr);
 	} catch (int) {
 	}
-	assert(has_thrown && replica_finalize(handle) == CS_ERR_BAD_HANDLE);
+	if (!has_thrown)
+		_exit(3);
+	assert(replica_finalize(handle) == CS_ERR_BAD_HANDLE);
 }
 
 int
