@@ -6,7 +6,7 @@
 
 Only version 2 knows the command "double", and survives "crash".  SIGTERM closes the replica.  The
 options are "wait_if_lost", "fork" and "no_digest".  While the file STORE_HANGS exists, snapshot()
-hangs.
+hangs.  With STORE_DIVERGES, apply() stores a wrong value.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def apply(data: bytes) -> str:
     """Carry out a command."""
     match data.decode().split():
         case ["set", key, value]:
-            table[key] = value
+            table[key] = value + os.environ.get("STORE_DIVERGES", "")
         case ["fill", size]:
             table["filling"] = "x" * int(size)
         case ["double", key] if version >= 2:

@@ -299,6 +299,13 @@ mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
 mutant 142 "a donor keeps no more entries during a dispute" "one order" core \
     'core->is_undecided ? core->settings.dispute_keep_bytes : 0' '0'
+mutant 3 "a directory forgets that its replica was outvoted" "outvoted" durable \
+    'hello_has(&hello, HELLO_OUTVOTED)' 'false'
+mutant 3 "an outvoted replica stops before the sync" "outvoted" check \
+    ' || !durable_has(core, core->check.stop_serial)' ''
+mutant 3 "an outvoted replica sends requests" "outvoted" requests ' || core->is_outvoted' ''
+mutant 3 "an outvoted replica is never confirmed" "outvoted" check \
+    'core->is_undecided = core->is_outvoted =' 'core->is_undecided ='
 unset REPLICA_DISPUTE
 export REPLICA_ABSENCE=yes
 mutant 24 "a snapshot replaces one side of a dispute" "dispute" fetch \

@@ -312,6 +312,8 @@ job_begin(struct process *p)
 		    || job->len == state_bytes();
 
 		memcpy(&p->object, job->data, sizeof p->object);
+		if (p == run.replayer)
+			p->object.place = (p->object.place & ~FLAW) | run.replayed_flaw;
 		CHECKED("the pieces of a snapshot belong together");
 		if (!is_whole || memcmp(job->data,
 		    (const struct object *) job->data + 1, job->len - sizeof p->object) != 0)

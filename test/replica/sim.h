@@ -18,6 +18,7 @@
 #define LARGE_LEASE_NS	SEC_NS
 #define STATE_COPIES	64		/* so that a snapshot has several pieces */
 #define REPAIR_STEPS	(run.is_large ? 15000 : 5000)	/* its lease and its pauses are longer */
+#define FLAW		(UINT64_C(1) << 40)	/* in `place`, so that snapshots carry it */
 
 /* released.sh builds the simulator with the protocol of an older release. */
 #ifdef WIRE_RUNS
@@ -103,6 +104,8 @@ struct run {
 	bool skips_late;		/* so that replicas come and go meanwhile */
 	size_t fact_count, arena_used, keep_bytes;
 	struct process *flawed;		/* it must stop because of its digest */
+	struct process *replayer;	/* its restored state gets `replayed_flaw` */
+	uint64_t replayed_flaw;
 	bool has_absences;		/* in a dispute; a replica that is behind may stop */
 	const char *failure;
 };

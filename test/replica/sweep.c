@@ -34,6 +34,7 @@ static const char *const checks_of_sim[] = {
 	"no voter is empty at an acknowledgement",
 	"copies decide no dispute of digests",
 	"confirmed copies stop a replica that differs",
+	"an outvoted replica serves only after a comparison",
 	"no snapshot replaces the last correct state of a dispute",
 	NULL
 };

@@ -137,6 +137,50 @@ copies_take_slots(const char *name, bool falls_behind)
 	check(keeps(1, 1) && acknowledges(0), "it keeps its state, and the others go on");
 }
 
+/* These replicas go on as if their directories had recorded a verdict. */
+static void
+outvoted_begin(const char *name, const char *outvoted)
+{
+	scene_begin(name, "");
+	(void) acknowledges(0);
+	for (const char *digit = outvoted; *digit != '\0'; digit++)
+		nodes[*digit - '0'].core.is_outvoted = true;
+}
+
+static bool
+leads(int index)
+{
+	return nodes[index].core.status.leader_until_ns > now_ns;
+}
+
+static void
+outvoted_returns(void)
+{
+	outvoted_begin("an outvoted leader meets only one other replica", "0");
+	check(leads(0), "the scene reaches its case");
+	nodes[0].state += 100;
+	meet("01", false);
+	check(dispute_lasts("01") && acknowledges(1) && leads(1), "the other one serves and leads");
+	check(nodes[0].core.status.state == REPLICA_WAITING && !acknowledges(0), "it waits");
+	nodes[0].state = nodes[1].state;
+	time_pass(CHECKS_MS, true);
+	check(acknowledges(0), "it serves when their digests agree");
+
+	outvoted_begin("all are outvoted", "012");
+	time_pass(CHECKS_MS, true);
+	check(acknowledges(0) && (leads(0) || leads(1) || leads(2)), "they confirm each other");
+
+	outvoted_begin("an outvoted program has no digest any more", "2");
+	nodes[2].core.settings.digests = false;
+	meet("012", true);
+	check(acknowledges(2), "it serves");
+
+	outvoted_begin("an outvoted replica needs a snapshot", "2");
+	nodes[2].state += 100;
+	absence("01", "12");
+	check(acknowledges(2) && nodes[2].state == nodes[1].state, "it serves as any other copy");
+}
+
 /* Replica 0 is restarted as the only node, and the cluster then grows again. */
 static void
 restart_alone(void)
@@ -190,6 +234,7 @@ main(void)
 	snapshots_replace();
 	copies_take_slots("copies outvote a former voter", false);
 	copies_take_slots("copies offer a snapshot to a former voter", true);
+	outvoted_returns();
 	ancestors_return("01");
 	ancestors_return("02");
 	ancestors_return("012");

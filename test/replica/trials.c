@@ -400,7 +400,6 @@ handover_trial(void)
 
 /* --- copies during a dispute of digests ---------------------------------------------------- */
 
-#define FLAW		(UINT64_C(1) << 40)	/* in `place`, so that snapshots carry it */
 #define DISPUTE_EVENTS	6
 
 static void
@@ -465,11 +464,32 @@ dispute_begin(uint64_t first)
 	voters_await();
 }
 
+/* The others are idle, so `p` needs no snapshot.  Only its first replay repeats the flaw. */
+static void
+outvoted_restart(struct process *p)
+{
+	CHECKED("an outvoted replica serves only after a comparison");
+	run.flawed = run.replayer = p;
+	run.replayed_flaw = p->object.place & FLAW;
+	for (int i = 0; i < REPAIR_STEPS && run.flawed != NULL; i++) {
+		if (p->alive && p->open_count == 0)
+			request_submit(p, below(2) == 0, NEVER);
+		step();
+		expect(!p->alive || p->core.status.state != REPLICA_READY, "outvoted: it is READY");
+		expect(!p->alive || p->acknowledged == 0, "outvoted: it serves a request");
+		expect(!leads(p), "outvoted: it leads");
+	}
+	expect(run.flawed == NULL, "outvoted: it does not stop again");
+	run.replayed_flaw ^= FLAW;
+	work_expect("outvoted: a repaired program does not recover");
+}
+
 /* Each stop during the dispute fails the run. */
 void
 dispute_trial(void)
 {
 	const uint64_t first = below(run.count);
+	struct process *flawed;
 
 	CHECKED("copies decide no dispute of digests");
 	dispute_begin(first);
@@ -483,12 +503,14 @@ dispute_trial(void)
 	EACH(p)
 		p->object = processes->object;
 	digests_compare();
-	run.flawed = &processes[below(run.count)];
+	run.flawed = flawed = &processes[below(run.count)];
 	run.flawed->object.place ^= FLAW;
 	run.flawed->core.check.next_ns = run.flawed->wake_ns = 0;
 	for (int i = 0; i < REPAIR_STEPS && run.flawed != NULL; i++)
 		step();
 	expect(run.flawed == NULL, "dispute: a replica that differs from all others goes on");
+	if (run.failure == NULL && flawed->on_disk)
+		outvoted_restart(flawed);
 }
 
 static bool

@@ -150,6 +150,8 @@ finding_show(const struct finding *finding)
 	    finding->store.nodeid, core->origin,
 	    core->start == REPLICA_START_LOST ? ", which began empty with the state LOST" : "",
 	    core->log.base, core->restore.total, core->commit, core->log.end);
+	if (core->is_outvoted)
+		puts("Digest:    differed from that of the majority");
 	if (finding->crashed != NULL)
 		printf("Crashed:   at position %" PRIu64 "\n", core->crash.position);
 	if (finding->unfinished != NULL)

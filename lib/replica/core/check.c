@@ -7,6 +7,9 @@
  * A copy repeats the faults of its donor.  So its digest counts only after a check has confirmed
  * it.  Until then it travels in a note that older replicas ignore.  Nor may a copy replace one
  * side of a dispute, which may be the last correct state.
+ *
+ * A replay may repeat the fault.  So the directory of an outvoted replica records the verdict, and
+ * the next process serves only after a check has confirmed it.
  */
 #include "lib/replica/core/parts.h"
 
@@ -42,6 +45,30 @@ state_keep(struct core *core)
 	    "NAME FILE --node %u", core->status.nodeid);
 }
 
+void
+check_stop_follow(struct core *core)
+{
+	if (core->check.stop_serial == 0 || !durable_has(core, core->check.stop_serial)
+	    || core->stopped)
+		return;
+	if (core->check.has_lost_vote)
+		state_keep(core);
+	else
+		check_fail(core, "the majority has another digest");
+}
+
+/* The store writes nothing after a stop, so the stop waits for it. */
+static void
+check_lose(struct core *core)
+{
+	if (core->check.stop_serial != 0)
+		return;
+	core->is_outvoted = true;
+	core->check.stop_serial = ++core->disk.serial;
+	requests_end(core, NEVER, true);
+	check_stop_follow(core);
+}
+
 /* Only better logs count, so that two replicas cannot each rely on the state of the other. */
 void
 check_begin(struct core *core, const struct verdict *verdict, const struct hello *own)
@@ -59,6 +86,8 @@ check_begin(struct core *core, const struct verdict *verdict, const struct hello
 	core->check.majority_is_ahead = 2 * weight > voters_total(voters);
 	core->check.has_lost_vote |= hello_is_among(own, &core->electorate.set[NEW])
 	    && !hello_is_among(own, voters);
+	/* No check could confirm a program that has dropped its digest. */
+	core->is_outvoted &= core->settings.digests;
 }
 
 /* A majority of confirmed voters includes a correct one.  A restore is the operator's decision. */
@@ -108,17 +137,15 @@ check_judge(struct core *core)
 	const bool all_agree = hash_count(voters, own) >= most(voters->count, core->member_count);
 
 	if (all_agree || hash_has_majority(voters, own, false)) {
-		core->disk.serial += core->is_unconfirmed || core->is_undecided;
-		core->is_undecided = core->check.has_lost_vote = false;
+		core->disk.serial += core->is_unconfirmed || core->is_undecided
+		    || core->is_outvoted;
+		core->is_undecided = core->is_outvoted = core->check.has_lost_vote = false;
 		core->is_unconfirmed = core->check.disputed = false;
 		return;
 	}
 	for (uint32_t i = 0; i < voters->count; i++)
 		if (hash_has_majority(voters, voters->voter[i].hash, false)) {
-			if (core->check.has_lost_vote)
-				state_keep(core);
-			else
-				check_fail(core, "the majority has another digest");
+			check_lose(core);
 			return;
 		}
 	if (hash_is_opposed(voters, own)) {
@@ -168,6 +195,13 @@ check_tick(const struct core *core, uint64_t now_ns)
 	return core->settings.digests && core->check.next_ns > now_ns ? core->check.next_ns : NEVER;
 }
 
+/* An outvoted replica does not wait for the others, who may all be outvoted too. */
+static bool
+check_may_open(const struct core *core, uint64_t now_ns)
+{
+	return core->is_outvoted ? now_ns < core->ready_ns : core->status.state == REPLICA_READY;
+}
+
 uint8_t *
 check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
@@ -177,7 +211,7 @@ check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 
 	if (check->state != CHECK_MADE) {
 		if (!core->settings.digests || check->state != CHECK_NONE || now_ns < check->next_ns
-		    || core->status.state != REPLICA_READY)
+		    || !check_may_open(core, now_ns))
 			return NULL;
 		note = (struct wire_note) { NOTE_CHECK, check->count + 1, 0 };
 	}

@@ -280,6 +280,7 @@ struct check {				/* the comparison of digests */
 	enum { CHECK_NONE, CHECK_WANTED, CHECK_MAKING, CHECK_MADE } state;
 	uint64_t count, number;		/* of the checks in this view, and of the own one */
 	uint64_t index, hash, next_ns;
+	uint64_t stop_serial;		/* the replica stops when that is synced; 0: it goes on */
 	bool disputed;			/* digests differ, and none has a quorum */
 	bool has_lost_vote;		/* so copies may have been confirmed without this replica */
 	bool majority_is_ahead;		/* of confirmed voters, in the round of this view */
@@ -387,6 +388,7 @@ struct core {
 	} restoring;
 	bool is_unconfirmed;		/* the state is a copy that no check has confirmed */
 	bool is_undecided;		/* it has met another digest since its last confirmation */
+	bool is_outvoted;		/* by the digest of a majority, so it does not serve */
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
 	struct snapshot backup;		/* waits for the round that begins a history with it */
 	uint64_t backup_ns;		/* when it expires; 0: not set yet; NEVER: it has */

@@ -90,6 +90,7 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
 	core->is_unconfirmed = hello_has(&hello, HELLO_UNCONFIRMED);
 	core->is_undecided = hello_has(&hello, HELLO_UNDECIDED);
+	core->is_outvoted = hello_has(&hello, HELLO_OUTVOTED);
 	core->lineage = hello.lineage;
 	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);
 	/* Only a failure tells for certain where the last program stood. */
@@ -143,6 +144,7 @@ core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns)
 	core->disk.synced_serial = serial;
 	core->disk.synced_end = end;
 	node_history_follow(core);
+	check_stop_follow(core);
 	if (core->stopped || durable_ack(core) == ack)
 		return;
 	core->view.ack_ns = least(core->view.ack_ns,

@@ -17,7 +17,8 @@ static bool
 is_ineligible(const struct core *core)
 {
 	return core->lease.resigns || core->lease.stalled || core->close.state != CLOSE_NONE
-	    || core->failed != 0 || core->backlog.declines || suspect_waits(core);
+	    || core->failed != 0 || core->backlog.declines || suspect_waits(core)
+	    || core->is_outvoted;
 }
 
 /* A round that chose another leader before the release would make that wait for the whole lease.

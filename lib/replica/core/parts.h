@@ -184,6 +184,7 @@ void check_begin(struct core *core, const struct verdict *verdict, const struct 
 /* False: the replica has stopped, because the snapshot might replace the last correct state. */
 bool check_admits_snapshot(struct core *core);
 void check_fail(struct core *core, const char *what);
+void check_stop_follow(struct core *core);
 void check_deliver(struct core *core, uint64_t sender, const struct wire_note *note,
     uint64_t now_ns);
 uint64_t check_tick(const struct core *core, uint64_t now_ns);

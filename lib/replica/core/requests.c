@@ -90,7 +90,7 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 	const uint8_t *start = at;
 	bool fits;
 
-	if (!view->votes || view->electorate.founding || request == NULL
+	if (!view->votes || view->electorate.founding || core->is_outvoted || request == NULL
 	    || !voters_are_majority(voters, voters_total(voters))
 	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT)
 	    || !backlog_admits(core, request))

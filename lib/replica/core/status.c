@@ -481,6 +481,9 @@ state_find(struct core *core, uint64_t now_ns)
 	}
 	if (heard_ns != 0)
 		core->ready_ns = heard_ns + core->lease.length_ns;
+	if (now_ns < core->ready_ns && core->is_outvoted)
+		return (struct why) { REPLICA_WAITING, "A majority has had another digest than "
+		    "this replica. It waits until a majority has the same one.", 0, true };
 	if (now_ns < core->ready_ns)
 		return ready_explain(core);
 	return (struct why) { REPLICA_WAITING, core->why_waiting, 0, core->wait_alarms };
