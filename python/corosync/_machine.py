@@ -369,7 +369,9 @@ class Machine:
             return "the replica was closed"
         reason = status.reason[:1].lower() + status.reason[1:].removesuffix(".")
         if self.failure is not None:
-            return f"a callback raised {text_of(self.failure, repr)}: {reason}"
+            cause = f"a callback raised {text_of(self.failure, repr)}"
+            # The library ends the failed command before it updates the status.
+            return cause if status.state == ReplicaState.READY else f"{cause}: {reason}"
         return "the time ran out" if status.state == ReplicaState.READY else reason
 
     def _check(self, code: int) -> None:

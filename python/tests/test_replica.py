@@ -266,6 +266,7 @@ class ReplicaTest(unittest.TestCase):
                 replica.submit(b"fail", PATIENCE)
             self.until(lambda: logs.output)
         self.assertIsInstance(unknown.exception.__cause__, KeyError)
+        self.assertNotIn("is ready", str(unknown.exception))
         self.assertEqual(replica.status.state, ReplicaState.STOPPED)
         self.assertFalse(replica.leading)
         with self.assertRaisesRegex(ReplicaStoppedError, "broken"):

@@ -149,7 +149,7 @@ mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
 mutant 6 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
-mutant 72 "a start forgets that commands may have been applied" "skip" durable \
+mutant 1 "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
 REPLICA_MISTAKE=skip-rolled-back
 mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \

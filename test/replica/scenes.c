@@ -300,6 +300,15 @@ bad_command(void)
 	check(says(2, "skipped"), "a replica that applies it stops");
 	meet("013", true);
 	check(acknowledges(3) && nodes[3].state == nodes[0].state, "a new one gets the state");
+
+	scene_begin("a bad command", "");
+	nodes[1].hangs = nodes[1].knows_bad = true;
+	(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+	time_pass(500, true);
+	check(says(0, "skip to go on"), "the reason advises a skip");
+	nodes[1].hangs = false;
+	time_pass(500, true);
+	check(says(0, "deploy one that knows it"), "but not when another replica has applied it");
 }
 
 static void

@@ -225,6 +225,17 @@ warning_changes(void)
 	check(!status_warns(&node->core), "an empty text ends it");
 }
 
+static void
+late_volume(void)
+{
+	scene_begin("a late volume beside a copied directory", "");
+	nodes[0].core.disk.is_copy = true;
+	nodes[3].core.settings.waits_if_lost = nodes[3].core.witness = true;
+	meet("03", true);
+	time_pass(300, true);
+	check(says(nodes, "copies: node 1. Empty: node 4. Mount"), "the reason names both");
+}
+
 int
 main(void)
 {
@@ -237,6 +248,7 @@ main(void)
 	joiner_is_in_changed();
 	only_donor_hangs();
 	wiped_and_absent();
+	late_volume();
 	choice_among_rivals();
 	warning_changes();
 	printf("1..%d\n", count);

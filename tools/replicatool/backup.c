@@ -269,6 +269,18 @@ stream_save(struct group *group, struct backup *backup)
 	return donor;
 }
 
+/* The reason of a replica that keeps its state has no room for the step after the backup. */
+static void
+rejoin_advise(const struct member *donor)
+{
+	if (donor->says[REPORT_HOLDS] == 0 || donor->says[REPORT_STATE] != REPLICA_STOPPED)
+		return;
+	(void) fflush(stdout);
+	fprintf(stderr, PROGRAM ": That replica remains stopped. To give it the state of the "
+	    "others, stop its program%s and start it again.\n",
+	    donor->says[REPORT_ON_DISK] != 0 ? ", move its directory away," : "");
+}
+
 void
 backup_run(struct group *group, const char *path)
 {
@@ -280,6 +292,7 @@ backup_run(struct group *group, const char *path)
 	fprintf(is_stream(path) ? stderr : stdout, "Saved the state of node %" PRIu32
 	    " at position %" PRIu64 ", with %" PRIu64 " bytes.\n", donor->nodeid,
 	    backup.words.position, backup.words.bytes);
+	rejoin_advise(donor);
 }
 
 static bool

@@ -210,14 +210,19 @@ outdated_explain(char text[REASON_BYTES], const struct round *round)
 }
 
 static void
-copies_explain(char text[REASON_BYTES], const struct round *round)
+copies_explain(char text[REASON_BYTES], const struct core *core)
 {
-	char nodes[NODES_TEXT_BYTES];
+	char nodes[NODES_TEXT_BYTES], empty[NODES_TEXT_BYTES];
 
-	flagged_print(nodes, "These are copies", round, HELLO_COPY);
-	(void) snprintf(text, REASON_BYTES, "No majority: a copied directory, or one without "
-	    "replica.lock, has no vote.%s If all others have ended, use corosync-replicatool "
-	    "restart.", nodes);
+	flagged_print(nodes, "These are copies", &core->round, HELLO_COPY);
+	flagged_print(empty, "Empty", &core->round, HELLO_AWAITS);
+	if (volumes_are_awaited(core))
+		(void) snprintf(text, REASON_BYTES, "No majority.%s%s Mount their volumes. If "
+		    "these are lost, use corosync-replicatool restart.", nodes, empty);
+	else
+		(void) snprintf(text, REASON_BYTES, "No majority: a copied directory, or one "
+		    "without replica.lock, has no vote.%s If all others have ended, use "
+		    "corosync-replicatool restart.", nodes);
 }
 
 static void
@@ -289,7 +294,7 @@ status_explain(struct core *core, const struct verdict *verdict)
 	else if (is_outdated)
 		outdated_explain(text, &core->round);
 	else if (lacks_voters && round_count(&core->round, HELLO_COPY) > 0)
-		copies_explain(text, &core->round);
+		copies_explain(text, core);
 	else
 		absence_explain(text, core, verdict);
 	if (core->why == core->why_waiting && strcmp(text, core->why_waiting) != 0)
@@ -349,10 +354,21 @@ ready_explain(const struct core *core)
 	return why;
 }
 
+static bool
+failure_may_be_local(const struct core *core)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (voters->voter[i].seen[SEEN_TOLD] > core->failed)
+			return true;
+	return core->failed <= core->doubt;
+}
+
 static struct why
 failure_explain(const struct core *core)
 {
-	return (struct why) { REPLICA_STOPPED, core->failed > core->doubt
+	return (struct why) { REPLICA_STOPPED, !failure_may_be_local(core)
 	    ? "The callback apply has failed. The command has the position #. Use "
 	    "corosync-replicatool failed to see it, and skip to go on."
 	    : "The callback apply has failed. The command has the position #. Another program may "
