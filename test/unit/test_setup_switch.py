@@ -27,6 +27,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, carrier, cluster  # noqa: E402
 from corosync_setup.agent import debs, libraries, obstacles, store  # noqa: E402
+from corosync_setup.agent import switch as agent  # noqa: E402
 from corosync_setup.common.programs import must  # noqa: E402
 from corosync_setup.common.protocol import SURVEY_MARK  # noqa: E402
 from corosync_setup.common.sides import HOME, OTHER, OURS, THEIRS  # noqa: E402
@@ -59,7 +60,7 @@ class Node:
         self.is_up = self.manages = self.has_score = True
         self.is_stored = self.is_diverted = False
         self.journal, self.boot = None, "first"
-        self.faults = []
+        self.faults, self.back_obstacles, self.unmanaged = [], [], list
 
     def send(self, request, *arguments):
         self.world.faults.pop(next(self.world.count), lambda: None)()
@@ -85,7 +86,10 @@ class Node:
     def facts_do(self):
         return {"journal": self.journal, "running": self.running, "boot": self.boot,
                 "version": VERSIONS[self.installed], "obstacles": [],
-                "has_daemon": bool(self.running)}
+                "has_daemon": bool(self.running), "back_obstacles": self.back_obstacles}
+
+    def unmanaged_do(self, units):
+        return self.unmanaged()
 
     def versions_do(self, side):
         return {"corosync": VERSIONS[side]}
@@ -200,7 +204,7 @@ class World:
                           connect=lambda name: self.nodes[0])
         with patch.multiple("time", sleep=self.sleep, monotonic=lambda: self.now), \
                 patch.multiple(switch_checks, reach_all=self.reach, _given=lambda options: {}), \
-                redirect_stdout(io.StringIO()), redirect_stderr(io.StringIO()):
+                redirect_stdout(io.StringIO()) as self.output, redirect_stderr(io.StringIO()):
             try:
                 return switch.switch(options, Run(dry))
             except (Failure, Killed, KeyboardInterrupt) as error:
@@ -321,10 +325,69 @@ class Steps(unittest.TestCase):
             self.assertEqual((node.installed, node.journal, node.is_diverted), (then, None, False))
         self.assertLess(next(world.count), 12)
 
+    def test_programs_that_need_our_packages(self):
+        """They may start on any node while the packages are collected."""
+        for goal, number, at in itertools.product(OTHER, range(3), range(0, 40, 3)):
+            world = World(OTHER[goal])
+            world.nodes[number].back_obstacles = reasons = []
+            said = world.switch(goal, {at: lambda: reasons.append("A replica runs.")})
+            self.assertEqual(f"n{number + 1}: A replica runs." in said, goal == THEIRS)
+            self.assertTrue(world.is_on(OURS))
+        world = World(OURS)
+        node, = world.nodes = world.nodes[:1]
+        node.text, node.running, node.back_obstacles = None, None, ["A replica runs."]
+        self.assertIn("Nothing was changed", world.switch(THEIRS))
+
+    def test_lasting_programs_are_named(self):
+        for goal, dry in itertools.product(OTHER, (False, True)):
+            world, pids = World(OTHER[goal]), itertools.count()
+            world.nodes[1].unmanaged = lambda: ["'shop'", f"'tool' {next(pids)}"]
+            self.assertNotIn("failed", world.switch(goal, dry=dry))
+            self.assertEqual(re.findall("Warning: (.*) uses corosync", world.output.getvalue()),
+                             ["n2: 'shop'"])
+
     def test_dry_run(self):
         world = World(THEIRS)
         self.assertNotIn("failed", world.switch(OURS, dry=True))
         self.assertTrue(world.is_on(THEIRS) and not world.nodes[0].is_stored)
+
+
+class Programs(unittest.TestCase):
+    def agent(self, process, group=None, kind="file", is_main=True, requires=False, installed=()):
+        def show(unit, *keys):
+            facts = {"Transient": "yes" if kind == "transient" else "no", "Type": "simple",
+                     "MainPID": str(process.pid if is_main else os.getppid())}
+            return [facts[key] for key in keys]
+
+        return patch.multiple(
+            agent, show=show, _daemon_pid=lambda: None, os=Mock(getsid=lambda pid: 1),
+            _members=lambda: [(group, process.pid, 1)] * bool(group),
+            _dependents=lambda: [process.unit] * requires,
+            debs=Mock(installed=lambda: installed),
+            libraries=Mock(processes=lambda: [process], unit_of=lambda pid: process.unit))
+
+    def test_each_program_is_restarted_refused_or_named(self):
+        for kind, group, is_main, requires in itertools.product(
+                ("file", "transient", "login"), (None, "shop"), (True, False), (True, False)):
+            unit = None if kind == "login" else "shop.service"
+            process = libraries.Process(os.getpid(), "shop", unit, False, ())
+            is_tied = bool(unit) and (is_main or requires)
+            with self.subTest(kind=kind, group=group, is_main=is_main, requires=requires), \
+                    self.agent(process, group, kind, is_main, bool(unit) and requires):
+                units, reasons = agent._clients(1)
+                self.assertEqual(bool(reasons), kind != "file" and bool(is_tied or group))
+                if not reasons:
+                    self.assertEqual(units, [unit] * bool(is_tied or group))
+                    self.assertEqual(agent._unmanaged(units), [] if units else [str(process)])
+
+    def test_obstacles_of_the_way_back(self):
+        for package, is_installed, group in itertools.product(
+                libraries.ONLY_OURS, (True, False), (None, "shop", "replica:shop")):
+            process = libraries.Process(1, "shop", None, False, (package,))
+            with self.agent(process, group, installed=[package] * is_installed):
+                said = " ".join(agent._back_obstacles())
+            self.assertEqual(package in said, is_installed)
+            self.assertEqual("replica group shop" in said, group == "replica:shop")
 
 
 class Files(unittest.TestCase):
@@ -430,6 +493,17 @@ class Files(unittest.TestCase):
                 self.assertEqual(len(list(libraries.processes())), 1)
                 self.assertEqual(f"process {os.getpid()}" in libraries.stale(), loaded != installed)
 
+    def test_packages_in_use(self):
+        for package, name in (("libconfdb4", "libconfdb.so.4.1.0"),
+                              ("libcorosync-client1", "libcorosync_client.so.1"),
+                              ("libcorosync-replica1", "libcorosync_replica.so.1"),
+                              ("python3-corosync", "_ctypes.cpython-311.so")):
+            maps = "".join(f"1000-2000 r--p 00000000 08:01 7 /usr/lib/{file}\n"
+                           for file in ("libcpg.so.4", name))
+            with patch.object(Path, "read_bytes", lambda path: maps.encode()), \
+                    patch("os.listdir", lambda top: [str(os.getpid())]):
+                self.assertEqual([each.packages for each in libraries.processes()], [(package,)])
+
     def test_programs_stay_while_dpkg_works(self):
         if not shutil.which("dpkg"):
             return print("ok - the exchange of files # SKIP dpkg is not installed.")
@@ -451,6 +525,12 @@ class Files(unittest.TestCase):
                 self.write(top / "files/usr/sbin" / name, side)
             self.write(top / "files" / units[side], side)
             must("dpkg-deb", "-Znone", "--build", str(top / "files"), str(top))
+        module = "usr/lib/python3/shop.py"
+        self.write("module/DEBIAN/control", f"Package: python3-corosync\nSource: corosync\n"
+                   f"Version: {VERSIONS[OURS]}\nArchitecture: all\nMaintainer: none\n"
+                   "Description: none\n")
+        self.write(f"module/{module}")
+        must("dpkg-deb", "-Znone", "--build", str(self.root / "module"), str(node.home / OURS))
 
         def programs():
             return {path.name: path.read_text() for path in self.root.glob("usr/sbin/*")}
@@ -467,13 +547,15 @@ class Files(unittest.TestCase):
                 patch.multiple(debs, must=confined,
                                command=lambda *words: Mock(stdout=confined(*words))):
             for side in THEIRS, OURS, THEIRS:
-                before = programs()
+                before, had_module = programs(), (self.root / module).exists()
                 node.install(side)
                 self.assertEqual(programs(), before)
+                self.assertEqual((self.root / module).exists(), had_module or side == OURS)
                 node.place(node.differing(side, True) | node.differing(side, False))
-                node.release()
+                node.release(side)
                 self.assertEqual(programs(), {"corosync": side, side: side})
-                self.assertEqual(debs.installed(), {"corosync": (VERSIONS[side], "ii")})
+                self.assertEqual(debs.installed(), dict.fromkeys(
+                    ["corosync", *["python3-corosync"] * (side == OURS)], (VERSIONS[side], "ii")))
                 self.assertEqual(confined("dpkg-divert", "--list"), "")
                 self.assertEqual((self.root / units[side]).read_text(), side)
                 self.assertEqual(debs.missing(), [])

@@ -17,6 +17,9 @@ from typing import Callable, Iterator, NamedTuple
 # The mapping at offset 0 has the names of the libraries that a library needs.
 MAPPING = re.compile(rb"^(\w+)-(\w+) r... 0+ \S+ \d+ +(/.*)/lib(?:cpg|cmap|cfg|quorum|votequorum|"
                      rb"sam|confdb|corosync_client|corosync_replica)\.so\.\d", re.M)
+# Corosync 3 lacks these packages.  Python code has no mapping, but the module ctypes has one.
+ONLY_OURS = {"libconfdb4": b"/libconfdb.so.", "libcorosync-client1": b"/libcorosync_client.so.",
+             "libcorosync-replica1": b"/libcorosync_replica.so.", "python3-corosync": b"/_ctypes."}
 LIBQB = b"\0libqb.so."
 ALWAYS_INSTALLED = "libcmap.so.4"
 
@@ -26,6 +29,7 @@ class Process(NamedTuple):
     name: str
     unit: str | None
     is_stale: bool      # The installed libraries are those of the other implementation.
+    packages: tuple[str, ...]       # those of ONLY_OURS that it appears to use
 
     def __str__(self) -> str:
         return f"{self.name!r} (process {self.pid}{f' of {self.unit}' if self.unit else ''})"
@@ -57,9 +61,11 @@ def processes() -> Iterator[Process]:
         with suppress(OSError):
             if os.readlink(top / "ns/pid") != namespace:
                 continue
-            if mappings := MAPPING.findall((top / "maps").read_bytes()):
+            maps = (top / "maps").read_bytes()
+            if mappings := MAPPING.findall(maps):
                 name = (top / "comm").read_text(errors="replace").strip()
-                yield Process(pid, name, unit_of(pid), _is_stale(top, mappings))
+                yield Process(pid, name, unit_of(pid), _is_stale(top, mappings),
+                              tuple(each for each, mark in ONLY_OURS.items() if mark in maps))
 
 
 def stale() -> str:

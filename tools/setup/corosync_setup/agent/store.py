@@ -155,8 +155,7 @@ class Store:
 
     def install(self, side: str) -> None:
         wanted, present = self.versions(side), debs.installed()
-        surplus = [n for n in self.versions(OTHER[side]) if n in present and n not in wanted]
-        if not surplus and all(present.get(name) == (wanted[name], "ii") for name in wanted):
+        if all(present.get(name) == (wanted[name], "ii") for name in wanted):
             return
         (self.home / "diverted").mkdir(exist_ok=True)
         self.divert(True)
@@ -164,10 +163,15 @@ class Store:
         files = sorted((self.top / side).glob("*.deb"), reverse=side == THEIRS)
         _dpkg("--install", "--force-confold", "--auto-deconfigure",
               *map(str, [*self.top.glob("needed/*.deb"), *files]))
-        if surplus:
-            _dpkg("--remove", "--force-remove-reinstreq", *surplus)
 
-    def release(self) -> None:
+    def release(self, side: str) -> None:
+        """Packages without a counterpart stay until now.
+
+        A rollback starts the services before dpkg works, and `place` restores no Python modules.
+        """
+        wanted, present = self.versions(side), debs.installed()
+        if surplus := [n for n in self.versions(OTHER[side]) if n in present and n not in wanted]:
+            _dpkg("--remove", "--force-remove-reinstreq", *surplus)
         must("sync", "--file-system", str(self.root / "usr"))
         self.divert(False)
         # apt refuses to work after an interrupted dpkg, even if only triggers were left.

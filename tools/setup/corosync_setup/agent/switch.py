@@ -15,6 +15,7 @@ from subprocess import DEVNULL, Popen, TimeoutExpired
 from typing import Any
 
 from .. import Failure
+from ..common.constants import REPLICA_TOOL
 from ..common.programs import command, must
 from ..common.protocol import SILENCE_S
 from ..common.sides import OURS, PACEMAKER, THEIRS, side_of
@@ -28,6 +29,7 @@ START_PATIENCE_S = 15
 DELAY_PATIENCE_S = 90
 STARTING = ["start-pre"], ["start"]
 OWN_STEPS = "corosync.service", "sbd.service", PACEMAKER
+REPLICA_PREFIX = "replica:"
 PID_FILE = Path("/run/corosync.pid")
 
 
@@ -65,12 +67,16 @@ def _service_of(pid: int) -> str | None:
     return None
 
 
-def _is_service(process: libraries.Process) -> bool:
+def _is_main(process: libraries.Process) -> bool:
     """A monitoring agent or a timer that has merely called a tool needs no restart."""
     if process.unit is None or process.unit in OWN_STEPS:
         return False
     facts = show(process.unit, "MainPID", "Type")
-    return str(process.pid) in facts and "oneshot" not in facts and bool(_service_of(process.pid))
+    return str(process.pid) in facts and "oneshot" not in facts
+
+
+def _is_service(process: libraries.Process) -> bool:
+    return _is_main(process) and bool(_service_of(process.pid))
 
 
 def _services(only_stale: bool) -> set[str]:
@@ -91,7 +97,35 @@ def _clients(node: int) -> tuple[list[str], list[str]]:
         else:
             reasons.append(f"The process {pid} ({name!r}) is in the group {group!r}, and no "
                            "service would start it again with the other library. Stop it first.")
+    users = {*units, *(str(process.unit) for process in libraries.processes() if _is_main(process))}
+    reasons += [f"{unit} uses corosync, and is transient, so it cannot be started again once it "
+                "has ended. Stop it first, or give it a unit file."
+                for unit in sorted(users) if show(unit, "Transient") == ["yes"]]
     return sorted(units), reasons
+
+
+def _unmanaged(units: list[str]) -> list[str]:
+    """Returns the processes that have the libraries, and that no step restarts."""
+    return [str(process) for process in libraries.processes()
+            if process.unit not in (*units, *OWN_STEPS) and process.pid != _daemon_pid()]
+
+
+def _back_obstacles() -> list[str]:
+    """Returns the reasons why running programs could not work with the distribution's packages.
+
+    The groups also show the replicas in containers, and those that are linked statically.
+    """
+    groups = {group.removeprefix(REPLICA_PREFIX) for group, _, _ in _members()
+              if group.startswith(REPLICA_PREFIX)}
+    reasons = [f"The replica group {group} runs, and Corosync 3 cannot run replicas. Save its "
+               f"state with '{REPLICA_TOOL} backup', and stop its programs on all nodes first."
+               for group in sorted(groups)]
+    installed = debs.installed()
+    for process in libraries.processes():
+        if needed := [name for name in process.packages if name in installed]:
+            reasons.append(f"{process} appears to need {', '.join(needed)}, which the switch would "
+                           "remove. Stop it first.")
+    return reasons
 
 
 def _view() -> dict[str, Any]:
@@ -185,7 +219,8 @@ class Switcher:
                 "has_daemon": bool(_daemon_pid()),
                 "version": debs.installed()["corosync"][0],
                 "boot": read(Path("/proc/sys/kernel/random/boot_id")),
-                "obstacles": list(obstacles.of_node(self.store.root))}
+                "obstacles": list(obstacles.of_node(self.store.root)),
+                "back_obstacles": _back_obstacles()}
 
     def state(self) -> tuple[str | None, bool]:
         """Returns the side that runs with its own files, and whether Pacemaker runs."""
@@ -257,7 +292,7 @@ class Switcher:
         """Returns whether the next upgrade by apt would change the side."""
         self.units_place(side)
         must("ldconfig")
-        self.store.release()
+        self.store.release(side)
         self.store.register(side)
         offered = re.findall(r"Candidate: (\S+)", command("apt-cache", "policy", "corosync").stdout)
         return any(side_of(version) != side for version in offered)
@@ -277,5 +312,5 @@ def requests(agent: Agent) -> Requests:
         "starting": node.starting, "has": shutil.which, "clients": _clients, "view": _view,
         "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
         "start": node.start, "replace": node.replace, "verify": node.verify,
-        "resume": store.resume}
+        "resume": store.resume, "unmanaged": _unmanaged}
     return {f"switch_{name}": work for name, work in table.items()}

@@ -218,7 +218,7 @@ def _store(options: Options, run: Run, hosts: list[Host], resumes: bool) -> None
 
 def _single_switch(options: Options, run: Run, host: Host, side: str) -> str:
     """A machine that is to join a cluster later has no daemon to restart."""
-    installed, journal = single_check(host)
+    installed, journal = single_check(host, side)
     say(f"Note: {host.name} has no corosync.conf, so the switch concerns only this machine.")
     if not journal and installed == side:
         result_check(run, [host], side, needs_daemon=False)

@@ -82,14 +82,19 @@ def packages_collect(options: Options, hosts: list[Host]) -> None:
     call_all(hosts, "switch_collect")
 
 
-def single_check(host: Host) -> tuple[str, Journal | None]:
+def _obstacles(host: Host, facts: dict[str, Any], goal: str) -> list[str]:
+    reasons = facts["obstacles"] + (facts["back_obstacles"] if goal == THEIRS else [])
+    return [f"{host.name}: {reason}" for reason in reasons]
+
+
+def single_check(host: Host, goal: str) -> tuple[str, Journal | None]:
     """Returns the installed side and the journal of a machine without corosync.conf."""
     facts = host.call("switch_facts")
     journal = Journal.read(host, facts["journal"]) if facts["journal"] else None
     is_node = facts["has_daemon"] or (journal and journal.boots)
     if is_node:
         _refuse([f"{host.name} is a node of a cluster, but has no corosync.conf. Restore it."])
-    _refuse([f"{host.name}: {reason}" for reason in facts["obstacles"]])
+    _refuse(_obstacles(host, facts, goal))
     return side_of(facts["version"]), journal
 
 
@@ -158,8 +163,8 @@ class Survey:
         return Settings(host, host.text or "", host.call("switch_keys"))
 
     def _obstacles_refuse(self) -> None:
-        _refuse([f"{host.name}: {reason}" for host, facts in self.facts.items()
-                 for reason in facts["obstacles"]])
+        _refuse([reason for host, facts in self.facts.items()
+                 for reason in _obstacles(host, facts, self.goal)])
 
     def _collect(self, hosts: list[Host]) -> None:
         if hosts := [host for host in hosts if host not in self.collected]:
@@ -253,13 +258,17 @@ class Survey:
         _refuse(list(dict.fromkeys(reasons)))
         return journal
 
+    def _unmanaged(self, journal: Journal) -> set[str]:
+        return {f"{host.name}: {process}" for node, host in self.hosts.items()
+                for process in host.call("switch_unmanaged", journal.units[str(node)])}
+
     def check(self) -> Journal:
         if self.goal == THEIRS and WITNESS in self.own.keys:
             _refuse(["The distribution's daemon knows no witness. First run: "
                      + self.options.line("witness", "remove")])
         say(f"Step: check the members and their programs on {names(self.all)}.")
         self.found = survey(self.hosts, self.options)
-        self._cluster_note()
+        earlier = self._unmanaged(self._cluster_note())
         self._state_check()
         self._collect(self.all)
         say(f"Step: check the files, keys and ports on {names(self.all)}.")
@@ -272,4 +281,11 @@ class Survey:
         except Failure as error:
             _refuse([str(error)])
         # Downloads can take long, and the journal must be fresh.
-        return self._cluster_note()
+        self.facts = dict(zip(self.all, call_all(self.all, "switch_facts")))
+        self._obstacles_refuse()
+        journal = self._cluster_note()
+        # A tool that runs only for a moment is not in both lists.
+        for process in sorted(earlier & self._unmanaged(journal)):
+            say(f"Warning: {process} uses corosync, and may end with the daemon. Start it again "
+                "after the switch.")
+        return journal
