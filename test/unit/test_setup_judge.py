@@ -33,7 +33,7 @@ from corosync_setup.common.programs import command  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
 from corosync_setup.judge import Machine, Picture, dangers, device_times_ms  # noqa: E402
 from corosync_setup.judge import triggered_by_leave, triggered_by_start, weigh  # noqa: E402
-from corosync_setup.picture import rules_of, witnessed  # noqa: E402
+from corosync_setup.picture import picture_make, rules_of, witnessed  # noqa: E402
 from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 from corosync_setup.steps.join import Join  # noqa: E402
@@ -317,6 +317,26 @@ class Faults(unittest.TestCase):
             [1, 2, 3], is_member=False, manages=False, is_unclean=True)
         for nodes, kinds in ([1], []), ([1, 2], ["fence of n3"]), ([1, 2, 3], []):
             self.assertEqual(refused(off, off.changed(nodes, is_member=True, manages=True)), kinds)
+
+    def test_a_start_must_not_fence_a_node_that_only_a_cib_has(self):
+        extras = {'id="3" uname="n3"': True, 'id="3" uname="n3" type="member"': True,
+                  'id="2" uname="old"': False, 'id="3" uname="N2"': False,
+                  'id="7" uname="7" type="remote"': False}
+        for extra, holder in itertools.product(extras, (1, 2)):
+            found = {number: Findings() for number in (1, 2)}
+            for number, each in found.items():
+                with tempfile.NamedTemporaryFile("w") as cib, \
+                        patch.multiple(fencing, CIB_FILE=cib.name, SBD_FILES=[]):
+                    print('<cib><configuration><nodes><node id="1" uname="n1"/>',
+                          f"<node {extra}/>" * (number == holder),
+                          "</nodes></configuration></cib>", file=cib, flush=True)
+                    facts = fencing.look(lambda *words: CompletedProcess(
+                        words, 0, "LoadState=loaded ActiveState=inactive"))
+                each.answers["fencing"], each.file = (0, json.dumps(facts._asdict())), file(2)
+            off = picture_make({1: "n1", 2: "n2"}, found, Findings().view(), 1)
+            with self.subTest(extra=extra, holder=holder):
+                self.assertEqual(refused(off, off.changed([1, 2], is_member=True, manages=True)),
+                                 ["fence of unlisted node"] * extras[extra])
 
 
 class Readers(unittest.TestCase):

@@ -6,13 +6,14 @@
 Run it in the build tree, because the daemon reads the files.
 """
 import io
+import itertools
 import os
 import subprocess
 import sys
 import tempfile
 import time
 import unittest
-from contextlib import redirect_stdout
+from contextlib import redirect_stderr, redirect_stdout
 from pathlib import Path
 from unittest.mock import Mock, patch
 
@@ -21,9 +22,12 @@ SOURCE = Path(__file__).resolve().parents[2] / "tools/setup"
 sys.path.insert(0, str(SOURCE))
 from corosync_setup import Failure, Places, carrier, cluster, host, reach  # noqa: E402
 from corosync_setup.agent.core import Agent  # noqa: E402
+from corosync_setup.commands import service, sync  # noqa: E402
 from corosync_setup.commands.consequences import consequences  # noqa: E402
+from corosync_setup.common.fencing import Fencing  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
+from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 from corosync_setup.status import census, verdict  # noqa: E402
 
@@ -134,6 +138,47 @@ class Consequences(unittest.TestCase):
         self.assertEqual(self.said(3, {"quorum.two_node": "1"}, {"quorum.two_node": None}), "")
 
 
+class Remedies(unittest.TestCase):
+    def test_a_rollback_names_what_it_has_done(self):
+        for actions, expected in (
+                ([("text_write", ())], "^The old files are back.$"),
+                ([("key_write", ())], "^The old files are back.$"),
+                ([("service", ("start",))], "^The steps were taken back.$"),
+                ([("pacemaker_service", ("start",))], "^The steps .* completes its stop on n1")):
+            run, machine = Run(False), Mock()
+            machine.name = "n1"
+            run.way_back = [(machine, *action) for action in actions]
+            with patch("signal.signal"), redirect_stderr(io.StringIO()) as output:
+                run.take_back()
+            self.assertRegex(output.getvalue(), expected)
+
+    def test_start_names_a_pacemaker_that_it_leaves_stopped(self):
+        for installed, managers in (True, []), (True, [1]), (False, []):
+            machine, known = Mock(), Mock()
+            machine.name = "n1"
+            known.connect().named.return_value = {1: machine}
+            known.connect().found = {1: Mock(fencing=lambda: Fencing(installed))}
+            with patch.multiple(service, Cluster=lambda _: known, Plan=Mock(),
+                                Join=lambda *_: Mock(managers=managers)), \
+                    redirect_stdout(io.StringIO()) as output:
+                service.start(Options(), Run(False))
+            self.assertEqual("Pacemaker stays stopped on n1" in output.getvalue(),
+                             installed and not managers)
+
+    def test_sync_advises_add_only_for_a_host_without_a_cluster(self):
+        for text, is_example in (None, False), ("", True), ("", False):
+            other = Mock(text=text)
+            other.name = "n1"
+            known = Mock(gather=lambda nodes: {1: other}, options=Options(),
+                         read=lambda *_: Mock(nodes=[], is_example=is_example))
+            with redirect_stdout(io.StringIO()) as output:
+                sync._collect(known, Mock(), [])
+            is_free = text is None or is_example
+            self.assertEqual(("corosync-setup add n1" in output.getvalue(),
+                              "If this machine was removed" in output.getvalue()),
+                             (is_free, not is_free))
+
+
 class ClosedOutput(unittest.TestCase):
     """The command key is replaced by one that prints, and then leaves a mark."""
 
@@ -157,8 +202,8 @@ class ClosedOutput(unittest.TestCase):
         members.key = key
         sys.exit(main.main(Places("", ""), "1"))"""
 
-    def result(self, redirection, *words):
-        reader, writer = os.pipe()
+    def result(self, redirection, *words, channel=os.pipe):
+        reader, writer = channel()
         os.close(reader)
         with tempfile.NamedTemporaryFile("r") as mark, open(writer) as pipe:
             done = subprocess.run(
@@ -168,8 +213,10 @@ class ClosedOutput(unittest.TestCase):
             return done.returncode, done.stderr, mark.read()
 
     def test_a_change_is_completed(self):
-        for redirection in "", "2>&1", ">&- 2>&-":
-            self.assertEqual(self.result(redirection, "key"), (0, "", "done"), redirection)
+        for redirection, channel in itertools.product(("", "2>&1", ">&- 2>&-"),
+                                                      (os.pipe, os.openpty)):
+            self.assertEqual(self.result(redirection, "key", channel=channel), (0, "", "done"),
+                             (redirection, channel))
 
     def test_the_parser_keeps_its_exit_status(self):
         self.assertEqual(self.result("", "restart", "--help"), (0, "", ""))

@@ -195,6 +195,26 @@ class Warnings(unittest.TestCase):
                                 (['id="2" name="old"'], "^warning .*renames old to n2")):
             self.assertRegex(Pair({}).with_both(known_nodes(*nodes)), expected)
 
+    def test_pacemaker_must_know_no_further_node(self) -> None:
+        for is_unclean, fences in itertools.product(("true", "false"), repeat=2):
+            said = Pair({}).with_both({
+                **known_nodes('id="1" name="n1"', f'id="3" name="n3" unclean="{is_unclean}"'),
+                "crm_config": (0, crm_config({"stonith-enabled": fences}))})
+            self.assertEqual(said.count("crm_node --force --remove=n3"), fences == "true", said)
+
+    def test_sync_is_advised_with_a_source_if_it_needs_one(self) -> None:
+        for version, needs_source in ("1", False), ("2", True), ("3", False):
+            pairs = (Pair({"totem.config_version": "2"}),
+                     Pair({"totem.config_version": version, "totem.token": "4000"}))
+            found = {number: findings.Findings() for number in IDS}
+            for each, pair in zip(found.values(), pairs):
+                for line in pair.good:
+                    each.take(line)
+                each.file = pair.file
+            report = verdict.Verdict(dict(zip(IDS, pairs[0].file.nodes)), found).report()
+            [problem] = report["problems"]
+            self.assertEqual("sync --from NODE" in problem, needs_source, problem)
+
     def test_no_controller_may_keep_an_old_name(self) -> None:
         pair = Pair({})
         for result, expected in (((0, "1 n1 member\n2 old member\n0 n2\n"), "^warning .*old to n2"),

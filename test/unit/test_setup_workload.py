@@ -238,6 +238,13 @@ class Pacemaker21(Case):
             self.assertEqual(refused, [True] * (unclean == "true" and kind == "remove"))
             self.assertEqual(list(status.second_copies([2], kind)), [])
 
+    def test_resources_that_have_outlived_pacemaker_keep_their_node(self) -> None:
+        for managed, kind in itertools.product(("true", "false"), ("remove", "stop")):
+            status = pacemaker.status_parse(HEALTHY.replace('online="true"', 'online="false"')
+                                            .replace('managed="true"', f'managed="{managed}"'))
+            self.assertEqual([each.check for each in status.second_copies([1], kind)],
+                             [Check.SECOND_COPY] * (managed == "false"))
+
     def test_a_resource_that_stays(self) -> None:
         self.moves = False
         self.assertRegex(self.verdict(HEALTHY, [1]), "^refuse: Pacemaker could not stop on n1")
@@ -308,6 +315,11 @@ class Pacemaker21(Case):
         self.assertEqual((refusal[0], warning[0]), (Check.REMOTE_CONNECTION, None))
         self.assertIn("remote nodes place,", refusal[1])
         self.assertIn("attributes pingd of n1", warning[1])
+        cib = cib.replace("pingd", "master-db")
+        only_place = re.sub('(<resource id="place"[^>]*managed=)"true"', r'\1"false"', HEALTHY)
+        self.assertNotEqual(only_place, HEALTHY)
+        self.assertEqual(verdict(only_place, 1), [])
+        self.assertIn("attributes master-db of n1", verdict(unmanaged, 1)[1][1])
 
     def test_a_clone_that_has_failed_elsewhere(self) -> None:
         state = pacemaker.status_parse.__wrapped__(self.shaped(HEALTHY))
@@ -460,6 +472,17 @@ class SilentPrograms(unittest.TestCase):
             with patch("subprocess.run", return_value=done), patch("shutil.which"):
                 for ask in agent_pacemaker.status_xml, lambda: must("crm_simulate"):
                     self.assertRaisesRegex(Failure, expected, ask)
+
+
+class FailedServices(unittest.TestCase):
+    def test_only_a_pacemaker_that_has_run_can_leave_resources(self) -> None:
+        unstarted = ["Dependency failed for pacemaker.service - Pacemaker.", "pacemaker.service: "
+                     "Job pacemaker.service/start failed with result 'dependency'."]
+        for log, expected in (([], None), (unstarted, None), (["Started.", *unstarted], "corosync"),
+                              (unstarted * agent_pacemaker.LOG_LINES_MAX, "corosync")):
+            with patch.object(agent_pacemaker, "command", lambda program, *words: MagicMock(
+                    stdout="\n".join(log) if program == "journalctl" else "exit-code")):
+                self.assertEqual(agent_pacemaker._failed_service(), expected)
 
 
 unittest.main()

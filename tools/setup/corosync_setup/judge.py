@@ -49,6 +49,14 @@ class Machine:
         return bool(self.watchdog_s or self.disk_s)
 
 
+class Unlisted(NamedTuple):
+    """A node of Pacemaker's CIB that the node list lacks."""
+
+    name: str
+    is_unclean: bool
+    remedy: str
+
+
 @dataclass(frozen=True)
 class Picture:
     """The rules and the key are those that the members have loaded."""
@@ -70,6 +78,7 @@ class Picture:
     has_watchdog_device: bool = False   # it may exempt nodes from stonith-watchdog-timeout
     events: tuple[str, ...] = ()    # what has happened since the moment of the forecast
     pacemaker_names: Mapping[int, str] = field(default_factory=dict)    # while it runs
+    unlisted: tuple[Unlisted, ...] = ()
 
     @property
     def members(self) -> list[int]:
@@ -416,12 +425,16 @@ def _of_pacemaker(picture: Picture, is_future: bool) -> Iterator[Danger]:
                      "Pacemaker on another node with 'corosync-setup start', or end its standby.",
                      Check.NO_PLACE, stops_resources=True)
     fences = managers and picture.fences and picture.has_quorum
+    verb = "would fence" if is_future else "fences"
     for machine in picture.machines.values() if fences else ():
         if machine.is_reached and machine.is_unclean and not machine.is_member:
-            verb = "would fence" if is_future else "fences"
             yield Danger(f"fence of {machine.name}", f"Pacemaker {verb} {machine.name}, which it "
                          "has lost, or has not seen since its start. Start that node together with "
                          "the others.", Check.STARTUP_FENCING)
+    for node in picture.unlisted if fences else ():
+        if node.is_unclean:
+            yield Danger("fence of unlisted node", f"Pacemaker {verb} {node.name}, which is in its "
+                         f"CIB, but not in the node list. {node.remedy}", Check.STARTUP_FENCING)
 
 
 def dangers(picture: Picture, is_future: bool = False) -> list[Danger]:

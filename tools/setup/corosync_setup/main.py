@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import atexit
+import errno
 import gc
 import importlib
 import io
@@ -50,12 +51,14 @@ def interrupt(number: int, frame: object) -> None:
 
 
 class Output(io.FileIO):
-    """A reader that has gone, such as head, changes neither the work nor the exit status."""
+    """A reader or a terminal that has gone changes neither the work nor the exit status."""
 
     def write(self, data: Any) -> int:
         try:
             return super().write(data)
-        except BrokenPipeError:
+        except OSError as error:
+            if error.errno not in (errno.EPIPE, errno.EIO):
+                raise
             return len(data)
 
 

@@ -3,13 +3,15 @@
 """Makes the judge's picture from the findings of the hosts."""
 from __future__ import annotations
 
+import shlex
 from dataclasses import replace
-from typing import Mapping
+from typing import Iterator, Mapping
 
+from .common.cib import forgetting
 from .common.fencing import Fencing
 from .findings import Findings, View
 from .forecast import Forecast
-from .judge import Machine, Picture
+from .judge import Machine, Picture, Unlisted
 from .rules import Rules
 from .settings import LINKS_MAX, WITNESS, Settings
 
@@ -84,6 +86,21 @@ def _in_use(found: Findings) -> tuple[Rules, str]:
             (UNLOADED_KEY if is_unloaded else key) * loaded.is_encrypted)
 
 
+def _unlisted(names: Mapping[int, str], facts: Mapping[int, Fencing], shared: Fencing
+              ) -> Iterator[Unlisted]:
+    """While Pacemaker runs nowhere, the stored CIB of any node may be the newest."""
+    known = shared.node_names if shared.runs else {
+        number: name for each in facts.values() for number, name in each.stored_names.items()}
+    listed = {name.lower() for name in names.values()}
+    for number, name in sorted(known.items()):
+        if number in names or name.lower() in listed:
+            continue
+        line = shlex.join(forgetting(shared.runs, number, name))
+        remedy = (f"Repeat 'corosync-setup remove' if it was interrupted. Or run: {line}"
+                  if shared.runs else f"Run on each node: {line}")
+        yield Unlisted(name, str(number) in shared.unclean or not shared.runs, remedy)
+
+
 def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: View, source: int,
                  forecast: Forecast | None = None) -> Picture:
     """The members use what `source` has loaded, and so do the nodes whose files are not known."""
@@ -105,6 +122,9 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
             str(number) in shared.unclean or not shared.runs, facts[number].watchdog_s,
             number in view.able, facts[number].disk_s, facts[number].sbd,
             each.unreached().intersection(view.members if number in view.members else ()))
+    file = found.get(source, Findings()).file
+    listed = {node.id: node.names[0] for node in file.nodes} if file and file.has_list else {}
+    unlisted = tuple(_unlisted({**listed, **names}, facts, shared)) if listed else ()
     votes = {number: member.votes for number, member in view.members.items()}
     return Picture(rules, key, machines, view.quorate, view.needed or 0, shared.fences,
                    shared.has_resources, shared.wait_ms,
@@ -112,5 +132,5 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
                    max((each.patience_ms() for each in found.values()), default=0),
                    limit_ms=shared.limit_ms, renamed=shared.renamed,
                    has_watchdog_device=shared.has_watchdog_device,
-                   pacemaker_names=shared.node_names,
+                   pacemaker_names=shared.node_names, unlisted=unlisted,
                    votes=votes if any(votes.values()) else {}, forecast=forecast or Forecast())

@@ -128,8 +128,18 @@ class Run:
             say("Not everything could be taken back. Run the same command again to complete the "
                 "change.", error=True)
         elif self.way_back:
-            say("Only the unfinished part was taken back." if self.has_kept
-                else "The old files are back.", error=True)
+            say(self._rollback_text(), error=True)
+
+    def _rollback_text(self) -> str:
+        requests = {request for _, request, _ in self.way_back}
+        result = ("Only the unfinished part was taken back." if self.has_kept else
+                  "The old files are back." if requests & {"text_write", "key_write"} else
+                  "The steps were taken back.")
+        stopped = [host for host, *request in self.way_back
+                   if request == ["pacemaker_service", ("start",)]]
+        if stopped:
+            result += f" Pacemaker completes its stop on {names(stopped)}, and then starts again."
+        return result
 
 
 def _call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> Any:

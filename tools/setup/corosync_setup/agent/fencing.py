@@ -96,6 +96,15 @@ def _with_status(facts: Fencing, text: str) -> Fencing:
         for each in status.iterfind(".//resource[@active='true']")))
 
 
+def _stored_nodes() -> tuple[str, ...]:
+    with suppress(OSError):
+        cib = tree_of(Path(CIB_FILE).read_text(errors="replace"))
+        return tuple(f"{node.get('id')} {node.get('uname', '')}"
+                     for node in cib.iterfind("configuration/nodes/node")
+                     if node.get("type", "member") == "member")
+    return ()
+
+
 def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
     statuses: dict[str, int] = {}       # of the programs without a readable answer
 
@@ -137,7 +146,7 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
     elif facts.installed and os.path.exists(CIB_FILE):
         section = run("env", f"CIB_file={CIB_FILE}", *query).stdout
         version = run("cibadmin", "--version").stdout if '"fencing-' in section else ""
-        facts = with_options(facts, section, version)
+        facts = with_options(facts, section, version)._replace(stored_nodes=_stored_nodes())
     return facts._replace(
         failed=tuple(name for name in statuses if statuses[name] != NOT_INSTALLED),
         missing=tuple(name for name in statuses if statuses[name] == NOT_INSTALLED))

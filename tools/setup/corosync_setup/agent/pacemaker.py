@@ -16,6 +16,8 @@ from ..common.programs import command, command_within, ending, must
 from .core import Agent, Requests
 
 STATUS_S = 30
+LOG_LINES_MAX = 1000
+NOT_STARTED = re.compile("^Dependency failed for |failed with result 'dependency'")
 
 
 def _controller() -> str:
@@ -85,11 +87,16 @@ def _unmanaged() -> list[str]:
     return Status(tree).unmanaged(must("crm_node", "--name").strip())
 
 
+def _has_run() -> bool:
+    """systemd also logs for the unit when it cannot start it, because corosync has failed."""
+    lines = command("journalctl", "--boot", "--quiet", "--unit=pacemaker", "--output=cat",
+                    f"--lines={LOG_LINES_MAX}").stdout.splitlines()
+    return len(lines) >= LOG_LINES_MAX or not all(map(NOT_STARTED.search, lines))
+
+
 def _failed_service() -> str | None:
     """Names the service whose failure has kept Pacemaker from stopping its resources here."""
-    has_run = command("journalctl", "--boot", "--quiet", "--unit=pacemaker",
-                      "--lines=1").stdout.strip()
-    for unit in ("corosync", "pacemaker") if has_run else ():
+    for unit in ("corosync", "pacemaker") if _has_run() else ():
         result = command("systemctl", "show", "--value", "--property=Result", unit).stdout.strip()
         if result not in ("", "success"):
             return unit

@@ -67,6 +67,11 @@ def start(options: Options, run: Run) -> str:
     plan.check(step := Join(plan, chosen))
     with _resumable(options, "start"):
         plan.do(step)
+    unused = [host for number, host in chosen.items() if number not in step.managers
+              and (facts := cluster.found[number].fencing()) and facts.installed and not facts.runs]
+    if unused:
+        say(f"Note: Pacemaker stays stopped on {names(unused)}, because it is disabled and has no "
+            "CIB. To use it, run 'systemctl enable pacemaker' there, and repeat this command.")
     return f"The cluster's services run on {names(list(chosen.values()))}." + (
         " They wait for quorum." * (not plan.state.has_quorum))
 

@@ -3,7 +3,7 @@
 """The command sync, which brings the file and the key to nodes that have missed a change."""
 from __future__ import annotations
 
-from .. import Failure, ids, network, uidgid
+from .. import Failure, ids, network, past, uidgid
 from ..cluster import Cluster, changes_show, keys_read, node_names, survey
 from ..common.checks import Check, Refusal
 from ..host import Host, Unreachable
@@ -30,6 +30,10 @@ def _collect(cluster: Cluster, known: Settings, nodes: list[Node]) -> None:
         if file and (host is cluster.local
                      or any(known.has(node) for node in file.nodes if node.id != number)):
             cluster.hosts[number], cluster.files[host] = host, file
+        elif file and not file.is_example:
+            say(f"Note: The node list of {host.name} lacks this machine. If {host.name} has left "
+                f"the cluster, run '{cluster.options.line('remove', host.name)}'. If this machine "
+                f"was removed while it was down, run here: {past.BY_HAND}")
         else:
             say(f"Note: {host.name} has no file of this cluster. If it shall be a node, run: "
                 + cluster.options.line("add", host.name))

@@ -67,7 +67,7 @@ class Check(Enum):
     PENDING_NODE = OVERRIDABLE, LEAVE, "A pending node could keep a resource from starting again."
     UNCHECKED_PLACEMENT = OVERRIDABLE, LEAVE, (
         "crm_simulate has failed, and the node runs resources.")
-    SECOND_COPY = OVERRIDABLE, {"remove", "restart", "upgrade"}, (
+    SECOND_COPY = OVERRIDABLE, LEAVE, (
         "Pacemaker would start a second copy of an unmanaged resource.")
     REMOTE_CONNECTION = OVERRIDABLE, {"restart", "upgrade"}, (
         "Pacemaker would lose an unmanaged connection to a remote node.")

@@ -16,6 +16,12 @@ UNITS_US = {"ms": 1000, "us": 1, "s": 10 ** 6, "m": 60 * 10 ** 6, "h": 3600 * 10
 RENAMED_SINCE = 3, 0, 2     # the first Pacemaker that knows options such as fencing-enabled
 
 
+def _by_id(nodes: tuple[str, ...]) -> dict[int, str]:
+    pairs = (str(node).partition(" ") for node in nodes)
+    return {int(number): name for number, _, name in pairs
+            if re.fullmatch("[0-9]{1,10}", number) and name}
+
+
 class Fencing(NamedTuple):
     installed: bool = False     # this and all before watchdog_s are about Pacemaker
     enabled: bool = False
@@ -39,6 +45,7 @@ class Fencing(NamedTuple):
     nodes: tuple[str, ...] = ()         # "ID NAME" of each node that a running Pacemaker lists
     maintained: tuple[str, ...] = ()    # the ids of the nodes that are in maintenance
     is_stopping: bool = False           # Pacemaker does not count as running then
+    stored_nodes: tuple[str, ...] = ()  # as `nodes`, from the CIB of a stopped Pacemaker
 
     @property
     def lacks_fencing(self) -> bool:
@@ -47,9 +54,11 @@ class Fencing(NamedTuple):
 
     @property
     def node_names(self) -> dict[int, str]:
-        pairs = (str(node).partition(" ") for node in self.nodes)
-        return {int(number): name for number, _, name in pairs
-                if re.fullmatch("[0-9]{1,10}", number) and name}
+        return _by_id(self.nodes)
+
+    @property
+    def stored_names(self) -> dict[int, str]:
+        return _by_id(self.stored_nodes)
 
     @classmethod
     def read(cls, text: str) -> Fencing | None:

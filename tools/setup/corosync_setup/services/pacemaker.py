@@ -16,7 +16,7 @@ from ..common.waiting import NO_DELAY, Delay, until, wait
 from ..host import Host, Unreachable, call_all
 from ..run import Run, names
 from ..settings import Node
-from .resources import Resources, second_copy
+from .resources import MANAGE_FIRST, Resources, second_copy
 
 # Resources may take long to stop.  Pacemaker's own unit waits as long.
 STOP_PATIENCE_S = 1800
@@ -190,7 +190,7 @@ def vacate(run: Run, hosts: list[Host]) -> None:
     for host in managers:
         if left := unmanaged(host):
             raise Refusal(Check.UNMANAGED_RESOURCE, host.call("pacemaker_blocked")
-                          or f"{second_copy(left, host.name)} End the maintenance first.")
+                          or f"{second_copy(left, host.name)} {MANAGE_FIRST}")
     stop(run, managers)
 
 

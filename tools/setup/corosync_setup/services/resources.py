@@ -10,6 +10,8 @@ from ..common.cib import Premise
 from ..common.crm_mon import CLEANUP, Resource, Status, listed
 from ..judge import Danger
 
+MANAGE_FIRST = "End the maintenance first, or set is-managed to true."
+
 
 def _pending_advice(nodes: Collection[str]) -> str:
     return f"Start Pacemaker on {listed(nodes)} first, because a pending node can block starts."
@@ -30,7 +32,10 @@ class Resources(Status):
     """Judges that status."""
 
     def second_copies(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
-        """Pacemaker forgets what runs on a node that is removed, or that joins anew."""
+        """Pacemaker forgets what runs on a node that is removed, or that joins anew.
+
+        It fences a stopped node on which resources have outlived it, once it manages them again.
+        """
         for node in sorted(self.names_of(numbers)):
             if kind == "remove" and node in self.unclean:
                 yield Danger(f"unfenced {node}", f"Pacemaker has not fenced {node} yet, or is "
@@ -41,7 +46,7 @@ class Resources(Status):
             is_managed_elsewhere = node in self.maintained and not self.in_maintenance
             if kind == "restart" and is_managed_elsewhere:
                 remedy = "End the maintenance of that node first."
-            elif kind == "remove" and node not in self.online:
+            elif kind != "restart" and node not in self.online:
                 remedy = ("First start Pacemaker there, and end the maintenance. If the machine is "
                           f"off, use {offer(Check.SECOND_COPY)}.")
             else:
@@ -72,7 +77,7 @@ class Resources(Status):
             if lost := self.connections.intersection(self.unmanaged(node)):
                 yield Danger(f"connections of {node}", f"Pacemaker on {node} would lose its "
                              f"connections to the remote nodes {listed(lost)}, and would not "
-                             "restore them while they are unmanaged. End the maintenance first.",
+                             "restore them while they are unmanaged. " + MANAGE_FIRST,
                              Check.REMOTE_CONNECTION)
 
     def forecast_dangers(self, forecast: Callable[[Premise], Resources], leaving: set[str]

@@ -111,12 +111,16 @@ class Workload:
         if node not in self.resources.maintained and not self.resources.unmanaged(node):
             return []
         found = list(self.resources.lost_connections([number]))
+        # A managed resource stops and starts, and its agent then sets the score again.
+        renewed = [f"master-{name}" for name, each in self.resources.all.items()
+                   if each.is_managed and node not in self.resources.maintained]
         with suppress(Failure):     # The forecast has reported a CIB that cannot be read.
             lost = [name for name in transient_attributes(pacemaker.cib(self.observer), number)
-                    if not name.startswith(("fail-count-", "last-failure-"))]
+                    if not name.startswith(("fail-count-", "last-failure-"))
+                    and name not in renewed]
             found += [Danger(f"attributes of {node}", "Pacemaker would forget the transient "
                              f"attributes {listed(lost)} of {node}. A resource that depends on "
-                             "them can stop when the maintenance ends.", check=None)] * bool(lost)
+                             "them can stop when it is managed again.", check=None)] * bool(lost)
         return found
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:

@@ -282,6 +282,14 @@ class Verdict:
         needs_restart = any(need != "reload" for need in found.pending().values())
         return f" Run: {self.line('restart' if needs_restart else 'sync')}"
 
+    def _sync_advice(self) -> str:
+        """sync does not choose between different files with the highest config_version."""
+        version = max(each.version for each in self.files.values())
+        newest = [_settings(each) for each in self.files.values() if each.version == version]
+        if all(each == newest[0] for each in newest):
+            return SYNC
+        return f"Use '{self.line('sync', '--from', 'NODE')}' with the node whose file is right."
+
     def _file(self, number: int) -> Report | None:
         """Only the names of keys are told, because a value or an error could show a secret."""
         found, name, keys = self.found[number], self.names[number], []
@@ -292,7 +300,7 @@ class Verdict:
         elif found.file and self.file and (keys := sorted(
                 dict(_settings(self.file).items() ^ _settings(found.file).items()))):
             fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
-                                         f"{some(keys)}. {SYNC}")
+                                         f"{some(keys)}. {self._sync_advice()}")
         elif keys := list(found.pending()):
             fault, problem = "not in use", f"has not loaded {some(keys)}.{self._loading(found)}"
         elif found.is_invalid():
@@ -396,7 +404,12 @@ class Verdict:
         picture = self.picture
         knows_key = "key" in self.found.get(self.source, Findings()).answers
         skipped = ["no quorum"] + ["absent nodes"] * (not knows_key)
-        self.problems += [each.text for each in judge.dangers(picture) if each.kind not in skipped]
+        found = [each for each in judge.dangers(picture) if each.kind not in skipped]
+        self.problems += [each.text for each in found]
+        if picture.fences and all(each.kind != "fence of unlisted node" for each in found):
+            self.problems += [f"{node.name} is in Pacemaker's CIB, but not in the node list, so a "
+                              f"start of the cluster can fence it. {node.remedy}"
+                              for node in picture.unlisted]
 
     def report(self) -> Report:
         if any("switch" in each.answers for each in self.found.values()):

@@ -14,6 +14,7 @@ from ..host import Host, Unreachable, call_all
 from ..judge import Danger, Picture, triggered_by_leave
 from ..run import names
 from ..services import drbd, pacemaker, units
+from ..services.resources import MANAGE_FIRST
 from ..settings import Settings
 from .plan import Plan, Step
 
@@ -31,7 +32,7 @@ def _harm_check(host: Host) -> None:
     if unmanaged and "sbd" in active:
         raise Refusal(Check.UNMANAGED_RESOURCE, host.call("pacemaker_blocked")
                       or f"sbd would reset {host.name}, because Pacemaker does not manage "
-                      f"{', '.join(unmanaged)} now. End the maintenance first.")
+                      f"{', '.join(unmanaged)} now. {MANAGE_FIRST}")
     lockspaces = host.call("restart_lockspaces")
     if lockspaces and (unmanaged or not pacemaker.runs(host)
                        or pacemaker.cib(host).find(".//primitive[@type='controld']") is None):

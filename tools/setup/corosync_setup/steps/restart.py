@@ -37,7 +37,8 @@ class Restart(Join):
 
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
         after = self.pictures(before)[-1]
-        missing = ", ".join(each.name for each in after.machines.values() if not each.is_member)
+        missing = ", ".join([*(each.name for each in after.machines.values() if not each.is_member),
+                             *(each.name for each in after.unlisted if after.fences)])
         is_alone = {n for n in plan.members(after) if after.machines[n].manages} == {*self.hosts}
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
         for number in self.hosts:
