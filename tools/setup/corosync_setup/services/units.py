@@ -11,6 +11,8 @@ from ..host import Host, Unreachable
 from ..run import say
 
 REMEDY = "Stop such a unit first, or replace its Wants= with Requires=corosync.service."
+# pmxcfs reconnects, so its unit does not restart when the daemon stops.
+RECONNECTING = {"pve-cluster.service"}
 
 
 def active(host: Host) -> list[str]:
@@ -25,8 +27,10 @@ def restarters_warn(hosts: Iterable[Host]) -> list[Host]:
     """
     found = {host: names for host in hosts if (names := host.call("restart_restarters"))}
     for host, names in found.items():
-        say(f"Warning: On {host.name}, systemd starts corosync again if one of these units exits "
-            f"without it and restarts: {', '.join(names)}. {REMEDY}")
+        suspects = [name for name in names if name not in RECONNECTING]
+        if suspects:
+            say(f"Warning: On {host.name}, systemd starts corosync again if one of these units "
+                f"exits without it and restarts: {', '.join(suspects)}. {REMEDY}")
     return [*found]
 
 
