@@ -485,4 +485,19 @@ class FailedServices(unittest.TestCase):
                 self.assertEqual(agent_pacemaker._failed_service(), expected)
 
 
+class Stops(unittest.TestCase):
+    def test_a_stop_lets_sbd_connect_to_a_new_pacemaker(self) -> None:
+        for action, has_sbd, started_s, waited_s in (("stop", True, 99, 5), ("stop", True, 50, 0),
+                                                     ("stop", True, 0, 0), ("stop", False, 99, 0),
+                                                     ("start", True, 99, 0)):
+            answer = MagicMock(returncode=0 if has_sbd else 3, stdout=f"{started_s * 10**6}\n")
+            clock = MagicMock(**{"monotonic.return_value": 100})
+            with patch.multiple(agent_pacemaker, command=MagicMock(return_value=answer),
+                                must=clock.must, time=clock):
+                agent_pacemaker._service(action)
+            self.assertEqual(sum(call.args[0] for call in clock.sleep.call_args_list), waited_s)
+            self.assertEqual(clock.mock_calls[-1].args,
+                             ("systemctl", "--no-block", action, "pacemaker"))
+
+
 unittest.main()

@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import subprocess
+import time
 
 from .. import Failure
 from ..common import delays
@@ -16,6 +17,7 @@ from ..common.programs import command, command_within, ending, must
 from .core import Agent, Requests
 
 STATUS_S = 30
+SBD_CONNECT_S = 6       # sbd tries to connect to a starting Pacemaker once per second.
 LOG_LINES_MAX = 1000
 NOT_STARTED = re.compile("^Dependency failed for |failed with result 'dependency'")
 
@@ -87,6 +89,23 @@ def _unmanaged() -> list[str]:
     return Status(tree).unmanaged(must("crm_node", "--name").strip())
 
 
+def _sbd_connection_await() -> None:
+    """If Pacemaker stops before sbd has connected to its CIB, it waits for sbd for ever."""
+    if command("systemctl", "is-active", "sbd").returncode != 0:
+        return
+    started_us = command("systemctl", "show", "--value", "--property=ActiveEnterTimestampMonotonic",
+                         "pacemaker").stdout.strip()
+    if started_us.isdigit():
+        age_s = max(time.monotonic() - int(started_us) / 1e6, 0)
+        time.sleep(max(SBD_CONNECT_S - age_s, 0))
+
+
+def _service(action: str) -> str:
+    if action == "stop":
+        _sbd_connection_await()
+    return must("systemctl", "--no-block", action, "pacemaker")
+
+
 def _has_run() -> bool:
     """systemd also logs for the unit when it cannot start it, because corosync has failed."""
     lines = command("journalctl", "--boot", "--quiet", "--unit=pacemaker", "--output=cat",
@@ -123,7 +142,7 @@ def requests(agent: Agent) -> Requests:
         "pacemaker_sbd_failure": _sbd_failure, "pacemaker_failed_service": _failed_service,
         "pacemaker_cib": lambda: must("cibadmin", "--query"),
         "pacemaker_controller": _controller, "pacemaker_state": state,
-        "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),
+        "pacemaker_service": _service,
         "pacemaker_maintenance": lambda on: must(
             "crm_attribute", "--type=crm_config", "--name=maintenance-mode",
             "--update=true" if on else "--delete")}
