@@ -81,8 +81,8 @@ number_late(void *shell)
 	storage_say(shell, -EINPROGRESS);
 }
 
-/* A node without a number cannot even form a ring of its own.  If the others excluded it, its
- * Pacemaker could not record the loss of quorum, and sbd would never reset it. */
+/* Lets the ring use the numbers although they are not stored.  Otherwise an excluded node could not
+ * form a ring of its own, so its Pacemaker would not record the loss of quorum for sbd. */
 static void
 number_time_out(void *shell)
 {
@@ -92,7 +92,7 @@ number_time_out(void *shell)
 	number_grant(shell, disk.wanted.ring_seq);
 }
 
-/* A daemon that is still starting blocks nobody, so it waits for its first write. */
+/* The first write has no timeout, because a daemon that is still starting blocks no other node. */
 static void
 timers_start(struct shell *shell)
 {

@@ -26,7 +26,8 @@ short_fits() { partial_fits && (($(ms) > quarantine_until_ms)); }
 # Diskless sbd may reset all nodes if the ring blocks for its watchdog timeout.
 needed_fits() { partial_fits && [ "$fencing" != sbd ]; }
 
-# Later faults of the round must leave that majority too.  Of a pair, either node may lose.
+# The victim is excluded only while the others are a majority, so this limits the later faults of
+# the round.  A pair has no such majority, and either of its nodes may be fenced.
 lasting_fits()
 {
 	local surplus=$((size - ${#taken[@]} - 1 - (size / 2 + 1)))
@@ -35,8 +36,8 @@ lasting_fits()
 	spare=$((spare < surplus ? spare : surplus))
 }
 
-# Earlier faults have switched off so many nodes that the rest is the smallest majority.  Without
-# one of them, an even number of nodes would leave a half, which an arbiter can make quorate.
+# Whether earlier faults have switched off so many nodes that quorum needs each running one.  That
+# is never so in a cluster of even size with an arbiter, because half of its nodes can be quorate.
 is_bare_majority()
 {
 	local i running_count=0

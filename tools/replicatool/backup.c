@@ -269,7 +269,7 @@ stream_save(struct group *group, struct backup *backup)
 	return donor;
 }
 
-/* The reason of a replica that keeps its state has no room for the step after the backup. */
+/* Prints the step that follows the backup of a stopped replica.  Its status has no room for it. */
 static void
 rejoin_advise(const struct member *donor)
 {

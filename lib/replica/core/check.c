@@ -195,7 +195,7 @@ check_tick(const struct core *core, uint64_t now_ns)
 	return core->settings.digests && core->check.next_ns > now_ns ? core->check.next_ns : NEVER;
 }
 
-/* An outvoted replica does not wait for the others, who may all be outvoted too. */
+/* An outvoted replica begins checks although it is not READY, because no READY one may be left. */
 static bool
 check_may_open(const struct core *core, uint64_t now_ns)
 {

@@ -17,7 +17,8 @@ from typing import Callable, Iterator, NamedTuple
 # The mapping at offset 0 has the names of the libraries that a library needs.
 MAPPING = re.compile(rb"^(\w+)-(\w+) r... 0+ \S+ \d+ +(/.*)/lib(?:cpg|cmap|cfg|quorum|votequorum|"
                      rb"sam|confdb|corosync_client|corosync_replica)\.so\.\d", re.M)
-# Corosync 3 lacks these packages.  Python code has no mapping, but the module ctypes has one.
+# Corosync 3 lacks these packages.  Our Python package is not in /proc/PID/maps, but it loads
+# ctypes, which is.
 ONLY_OURS = {"libconfdb4": b"/libconfdb.so.", "libcorosync-client1": b"/libcorosync_client.so.",
              "libcorosync-replica1": b"/libcorosync_replica.so.", "python3-corosync": b"/_ctypes."}
 LIBQB = b"\0libqb.so."

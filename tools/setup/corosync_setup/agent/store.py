@@ -165,9 +165,9 @@ class Store:
               *map(str, [*self.top.glob("needed/*.deb"), *files]))
 
     def release(self, side: str) -> None:
-        """Packages without a counterpart stay until now.
+        """Also removes the packages that the other side lacks, as the last step.
 
-        A rollback starts the services before dpkg works, and `place` restores no Python modules.
+        A rollback starts the services before it runs dpkg, so they must still find these packages.
         """
         wanted, present = self.versions(side), debs.installed()
         if surplus := [n for n in self.versions(OTHER[side]) if n in present and n not in wanted]:

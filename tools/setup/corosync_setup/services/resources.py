@@ -34,7 +34,7 @@ class Resources(Status):
     def second_copies(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
         """Pacemaker forgets what runs on a node that is removed, or that joins anew.
 
-        It fences a stopped node on which resources have outlived it, once it manages them again.
+        A stopped node that still runs unmanaged resources is fenced once they are managed again.
         """
         for node in sorted(self.names_of(numbers)):
             if kind == "remove" and node in self.unclean:
