@@ -38,6 +38,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 #include <corosync/cpg.h>
@@ -496,8 +497,10 @@ main(int argc, char **argv)
 		ballast[i] = htole64(i);
 	for (; free_count < window; free_count++)
 		free_slots[free_count] = &slots[free_count];
-	/* Process ids may be used again during a long run. */
-	id = (cs_timestamp_get() / MS * 4096 + (uint64_t) getpid() % 4096) << 32;
+	/* The id is random, because workers in containers can start with the same pid and time. */
+	if (getrandom(&id, sizeof id, 0) != sizeof id)
+		return 1;
+	id <<= 32;
 	(void) setvbuf(stdout, NULL, _IOLBF, 0);
 	(void) signal(SIGUSR1, signal_note);
 	(void) signal(SIGUSR2, signal_note);
