@@ -240,7 +240,8 @@ causes_check()
 			excused "a victim was stopped during its fault"
 			continue
 		fi
-		[[ $cause =~ ^(${causes[blow]})$ ]] ||
+		# If the victim rejoins before its fence hits, Pacemaker fences it again for that.
+		[[ $cause =~ ^(${causes[blow]})( fence)?$ ]] ||
 			grave "the fence of n$i has the cause ${causes[blow]}, and not '$cause'"
 	done
 }

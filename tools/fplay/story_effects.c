@@ -118,6 +118,12 @@ story_node_named(const struct story *story, const char *name, int64_t at)
 	return STORY_NOBODY;
 }
 
+static bool
+has_same_target(const struct story_fence *a, const struct story_fence *b)
+{
+	return strcmp(a->told->target, b->told->target) == 0;
+}
+
 /* Each node has the whole history. */
 static bool
 is_known(const struct story *story, const struct story_fence *fence)
@@ -125,29 +131,64 @@ is_known(const struct story *story, const struct story_fence *fence)
 	FENCES_EACH(other, story)
 		if (other->incident != NULL && other->told->source != fence->told->source
 		    && other->told->failed == fence->told->failed
-		    && strcmp(other->told->target, fence->told->target) == 0
+		    && has_same_target(other, fence)
 		    && (llabs(other->at - fence->at) < STARTS_NS
 		    || other->told->wall_ns == fence->told->wall_ns))
 			return true;
 	return false;
 }
 
-/* The time of the last request for that node, unless another fence has answered it; or 0. */
+/* The time of the last request for the same node in the open interval from `from` to `to`, or 0. */
 static int64_t
-order_find(const struct story *story, const struct story_fence *fence)
+request_find(const struct story *story, const struct story_fence *fence, int64_t from, int64_t to)
 {
 	int64_t at = 0;
 
 	FENCES_EACH(other, story) {
-		if (strcmp(other->told->target, fence->told->target) != 0
-		    || other->at > fence->at + fence->told->blur_ns)
-			continue;
-		if (other->told->is_request)
+		const bool is_within = from < other->at && other->at < to;
+
+		if (other->told->is_request && has_same_target(other, fence) && is_within)
 			at = other->at;
-		else if (other->incident != NULL && other->ordered_at == at)
-			at = 0;
 	}
-	return at > fence->at - FENCE_NS ? at : 0;
+	return at;
+}
+
+/* Counts the results for the same node that follow this one before the next request. */
+static size_t
+results_behind(const struct story *story, const struct story_fence *fence)
+{
+	size_t count = 0;
+
+	FENCES_EACH(other, story) {
+		if (other <= fence || !has_same_target(other, fence))
+			continue;
+		if (other->told->is_request && other->at > fence->at + fence->told->blur_ns)
+			break;
+		count += !other->told->is_request && other->told->source == fence->told->source;
+	}
+	return count;
+}
+
+/* Returns the time of the request that this result answers, or 0.  Results come in the order of
+ * their requests, but a request may get none.  So this is the last unanswered request that no later
+ * result needs. */
+static int64_t
+order_find(const struct story *story, const struct story_fence *fence)
+{
+	int64_t from = fence->at - FENCE_NS, at;
+
+	FENCES_EACH(other, story)
+		if (other->incident != NULL && has_same_target(other, fence))
+			from = later(from, other->ordered_at);
+	at = request_find(story, fence, from, fence->at + fence->told->blur_ns + 1);
+	for (size_t behind = results_behind(story, fence); behind > 0; behind--) {
+		const int64_t before = request_find(story, fence, from, at);
+
+		if (before == 0)
+			break;
+		at = before;
+	}
+	return at;
 }
 
 /* Pacemaker learns of an absence and of its end only when delivery goes on. */
@@ -171,24 +212,43 @@ absence_find(const struct story *story, unsigned int node, int64_t from, int64_t
 	return found;
 }
 
+static int64_t
+fence_end(const struct story_fence *fence)
+{
+	return fence->at + fence->told->blur_ns + SLACK_NS;
+}
+
+/* The first incident that has taken the node out of the ring between the order and the result. */
+static struct incident *
+absence_next(const struct story *story, const struct story_fence *fence)
+{
+	struct incident *found = NULL;
+
+	INCIDENTS_EACH(one, story) {
+		const bool is_within = one->from > fence->ordered_at
+		    && one->from <= fence_end(fence);
+		const bool is_first = found == NULL || one->from < found->from;
+
+		if (nodes_has(&one->gone, fence->node) && is_within && is_first)
+			found = one;
+	}
+	return found;
+}
+
 /* A slow device may confirm a fence when the node has run again, and has even left again.  So the
  * absence at the time of the order counts, or else the first one after it. */
 static struct incident *
 fence_cause(const struct story *story, const struct story_fence *fence)
 {
-	const int64_t order = fence->ordered_at, end = fence->at + fence->told->blur_ns + SLACK_NS;
+	const int64_t order = fence->ordered_at;
 	struct incident *found;
 
 	if (order == 0)
-		return absence_find(story, fence->node, fence->at - STARTS_NS, end);
+		return absence_find(story, fence->node, fence->at - STARTS_NS, fence_end(fence));
 	found = absence_find(story, fence->node, order, order);
 	if (found != NULL && found->gap_at == 0)
 		return found;
-	found = NULL;
-	INCIDENTS_EACH(one, story)
-		if (nodes_has(&one->gone, fence->node) && one->from > order && one->from <= end
-		    && (found == NULL || one->from < found->from))
-			found = one;
+	found = absence_next(story, fence);
 	return found != NULL ? found : absence_find(story, fence->node, order - STARTS_NS, order);
 }
 
@@ -207,12 +267,18 @@ return_find(const struct story *story, const struct story_fence *fence)
 	return found != NULL && found->cause != CAUSE_STOP && found->gap_at == 0 ? found : NULL;
 }
 
+static bool
+may_be_power_off(const struct incident *one)
+{
+	return one->cause == CAUSE_SILENCE || one->cause == CAUSE_UNDECIDED;
+}
+
 /* Pacemaker fences a silent node only after its exclusion, and nobody else reacts at once. */
 static void
 silence_judge(const struct story_fence *fence, struct incident *one)
 {
 	if (fence->told->failed || !nodes_within(one->nodes, nodes_of(fence->node))
-	    || (one->cause != CAUSE_SILENCE && one->cause != CAUSE_UNDECIDED))
+	    || !may_be_power_off(one))
 		return;
 	if (fence->ordered_at != 0)
 		one->by_fence |= fence->ordered_at < earlier(one->excluded_at,
@@ -221,6 +287,18 @@ silence_judge(const struct story_fence *fence, struct incident *one)
 		one->by_fence = true;
 	else
 		one->maybe_fence = true;
+}
+
+/* A node whose machine has survived the `cause` of its fence, such as a partition, can rejoin
+ * before the fence switches it off.  Its next silence is then the effect of the fence. */
+static void
+effect_judge(const struct story *story, const struct story_fence *fence,
+    const struct incident *cause)
+{
+	struct incident *next = absence_next(story, fence);
+
+	if (fence->ordered_at != 0 && !may_be_power_off(cause) && next != NULL)
+		silence_judge(fence, next);
 }
 
 struct nodes
@@ -255,10 +333,12 @@ story_fences(struct story *story)
 		fence->node = story_node_named(story, fence->told->target, fence->at);
 		one = fence_cause(story, fence);
 		returned = return_find(story, fence);
-		if (one != NULL)
+		if (one != NULL) {
 			silence_judge(fence, one);
-		else if (returned == NULL)
+			effect_judge(story, fence, one);
+		} else if (returned == NULL) {
 			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);
+		}
 		fence->incident = returned != NULL ? returned : one;
 	}
 }
