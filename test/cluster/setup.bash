@@ -31,6 +31,7 @@ wanted=var/lib/units/system/multi-user.target.wants
 setup() { in_machine "${at:-1}" corosync-setup "$@" > "$work/out" 2>&1; }
 show() { sed 's/^/# /' "$work/out"; return 1; }
 succeeds() { setup "$@" || show; }
+succeeds_on() { as_admin "$1" corosync-setup "${@:2}" > "$work/out" 2>&1 || show; }
 said() { grep -q -F -e "$1" "$work/out" || show; }
 refuses() { { ! setup "${@:2}" || show; } && said "$1"; }
 file() { echo "$work/n$1/disk/corosync/${2:-corosync.conf}"; }

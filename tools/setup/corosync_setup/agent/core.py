@@ -172,7 +172,9 @@ class Agent:
                 "text": text, "text_before": text_read(self.file_before),
                 "mode": 0o644 if text is None else stat.S_IMODE(self.file.stat().st_mode),
                 "active": service("is-active", "corosync"),
-                "enabled": service("is-enabled", "corosync")}
+                "enabled": service("is-enabled", "corosync"),
+                # The commands of 0.2.0 run this agent, and refuse an answer without this member.
+                "pacemaker": service("is-active", "pacemaker")}
 
     def parse(self, text: str) -> str:
         keys = self.check(text)[0]
