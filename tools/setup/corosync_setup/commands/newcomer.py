@@ -80,11 +80,10 @@ class Newcomer:
         if host in managers or not managers:
             return
         if obstacles := self._obstacles(managers):
-            run.advice += [f"Pacemaker now expects {host.name}, and until then cannot start a "
-                           "stopped resource on any node. It was not started there:",
+            run.advice += [f"Pacemaker was not started on {host.name}. Until it runs there, no "
+                           "node can start a stopped resource. First do this:",
                            *(f"  {text}" for text in obstacles),
-                           "Then run the same command again, which copies Pacemaker's key and "
-                           "starts it."]
+                           "Then run the same command again, which starts Pacemaker."]
             return
         if not is_enabled(plan, self.node.id):
             if any(is_enabled(plan, number) for number in members if members[number] in managers):
