@@ -85,9 +85,9 @@ done
 for name in journal load mend store suspect_files upkeep; do
 	compile "$top/lib/replica/disk/$name.c" "$work/$name.o" || exit 1
 done
-mkdir "$work/progress" "$work/scenes" "$work/sim" "$work/mistakes"
+mkdir "$work/progress" "$work/disputes" "$work/scenes" "$work/sim" "$work/mistakes"
 for name in sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \
-    progress/test_progress \
+    progress/test_progress disputes/test_disputes \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
@@ -99,6 +99,7 @@ done
 cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/simdisk.o \
     "$work"/sim/history.o "$work"/sim/tally.o "$work"/sim/trials.o "$work/mistakes"
 cp "$work/scenes/stage.o" "$work/progress"
+cp "$work/scenes/stage.o" "$work/disputes"
 for driver in sim mistakes; do
 	${CC:-cc} -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
 done
@@ -142,6 +143,12 @@ mutant - "a replica that restores is chosen as the leader" "a new replica does n
     ' || restores' ''
 mutant - "a chosen replica drops entries that another has committed" "a choice among rivals" round \
     'rivals_vouch(core);' ''
+
+driver=disputes
+mutant - "an outvoted replica gives its snapshot" \
+    "only an outvoted replica could give a snapshot" offer '!check_allows_copy(core)' 'false'
+mutant - "an outvoted replica blocks a restart" "a restart from an outvoted replica" check \
+    ' || core->view.electorate.founding' ''
 
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \

@@ -4,6 +4,7 @@
  * Scripted scenarios in which replicas disagree, and the larger number must not simply win.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "test/replica/stage.h"
 
@@ -181,6 +182,44 @@ outvoted_returns(void)
 	check(acknowledges(2) && nodes[2].state == nodes[1].state, "it serves as any other copy");
 }
 
+/* Replica 2 needs a snapshot, and only the outvoted replica 1 is up to date. */
+static void
+outvoted_donor_meet(const char *name)
+{
+	scene_begin(name, "");
+	(void) acknowledges(0);
+	meet("01", false);
+	time_pass(CHECKS_MS, true);
+	(void) acknowledges(0);
+	time_pass(50, true);
+	nodes[1].core.is_outvoted = true;
+	nodes[1].state += 100;
+	meet("12", false);
+	time_pass(CHECKS_MS, true);
+}
+
+static void
+outvoted_donates(void)
+{
+	outvoted_donor_meet("only an outvoted replica could give a snapshot");
+	check(nodes[2].state == 1 && !acknowledges(2), "its state is not copied");
+	check(strstr(nodes[2].core.status.reason, "digest") != NULL, "the reason names the digest");
+	meet("012", false);
+	time_pass(CHECKS_MS, true);
+	check(acknowledges(2) && nodes[2].state == nodes[0].state, "a correct donor ends the wait");
+
+	outvoted_donor_meet("a restore while only an outvoted replica could give a snapshot");
+	(void) core_replace(&nodes[1].core, state_copy(70), sizeof(uint64_t));
+	time_pass(CHECKS_MS, true);
+	check(nodes[2].state == 70 && acknowledges(2) && acknowledges(1), "both serve");
+
+	outvoted_donor_meet("a restart from an outvoted replica");
+	meet("13", false);
+	core_restart(&nodes[1].core);
+	time_pass(CHECKS_MS, true);
+	check(acknowledges(3) && nodes[3].state == nodes[1].state, "its state is copied");
+}
+
 /* Replica 0 is restarted as the only node, and the cluster then grows again. */
 static void
 restart_alone(void)
@@ -235,6 +274,7 @@ main(void)
 	copies_take_slots("copies outvote a former voter", false);
 	copies_take_slots("copies offer a snapshot to a former voter", true);
 	outvoted_returns();
+	outvoted_donates();
 	ancestors_return("01");
 	ancestors_return("02");
 	ancestors_return("012");

@@ -101,6 +101,14 @@ check_admits_snapshot(struct core *core)
 	return false;
 }
 
+/* A copy would serve the state that this replica must not serve.  The exception is the first view
+ * of a history, because an operator's restart has then chosen this state. */
+bool
+check_allows_copy(const struct core *core)
+{
+	return !core->is_outvoted || core->view.electorate.founding;
+}
+
 static bool
 hash_has_majority(const struct voters *voters, uint64_t hash, bool with_copies)
 {

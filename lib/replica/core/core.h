@@ -173,6 +173,8 @@ struct fetch {				/* this replica catches up */
 	uint32_t refuser_nodeid;
 	struct lineage lineage;		/* of that view */
 	bool unproven;			/* the own state is too old to compare, so it is replaced */
+	bool donor_is_outvoted;		/* by the digests, so it gives entries but no snapshot */
+	bool refuser_is_outvoted;	/* if false, a refusal means that snapshot() has failed */
 	bool donor_failed;		/* all possible donors have failed on a command */
 	struct snapshot snapshot;
 	struct snapshot draft;		/* before the snapshot begins; `total` is its room */

@@ -198,6 +198,7 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	uint64_t base;
 
 	fetch->donor_failed = hello_has(giver, HELLO_FAILED);
+	fetch->donor_is_outvoted = hello_has(giver, HELLO_OUTVOTED);
 	fetch->unproven = core->lineage.count > 0
 	    && lineage_compare(&core->lineage, lineage).trusted < core->commit;
 	fetch->lineage = core->view.lineage;
@@ -350,6 +351,7 @@ fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		return;
 	if (head->type == WIRE_REFUSE) {
 		core->fetch.refuser_nodeid = nodeid;
+		core->fetch.refuser_is_outvoted = core->fetch.donor_is_outvoted;
 		core->fetch.ask_ns = core->fetch.refused_ns = now_ns + FETCH_REFUSED_NS;
 	} else if (head->type == WIRE_PIECE ? piece_take(core, transfer, data)
 	    : entries_take(core, transfer, data)) {
@@ -377,7 +379,7 @@ donor_switch(struct core *core, uint64_t now_ns)
 		return;
 	snapshot_drop(core, &fetch->draft);
 	fetch->donor = offerer->id;
-	fetch->donor_failed = false;
+	fetch->donor_failed = fetch->donor_is_outvoted = false;
 	fetch->heard_ns = fetch->progress_ns = now_ns;
 	fetch->ask_ns = fetch->refused_ns = fetch->refuser_nodeid = 0;
 }

@@ -354,6 +354,14 @@ piece_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t 
 	return wire_put(at, &sum, sizeof sum);
 }
 
+static uint8_t *
+refusal_write(struct asker *asker, struct wire_head *head, uint8_t *at)
+{
+	head->type = WIRE_REFUSE;
+	asker->answer = ANSWER_SENT;
+	return transfer_put(at, &asker->want);
+}
+
 /* NULL: the asker must wait for the snapshot, or for room in its window. */
 static uint8_t *
 want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint8_t *at,
@@ -366,6 +374,8 @@ want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint
 		head->type = WIRE_ENTRIES;
 		return entries_write(core, asker, at, now_ns);
 	}
+	if (!check_allows_copy(core))
+		return refusal_write(asker, head, at);
 	/* An asker chooses a donor that has announced a failure only if all donors have one. */
 	if (core->failed != 0 && !(core->view.rules->wishes && (core->view.said & HELLO_FAILED)))
 		return NULL;
@@ -376,9 +386,7 @@ want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint
 	}
 	if (offer->state == OFFER_FAILED) {
 		offer->state = OFFER_NONE;
-		head->type = WIRE_REFUSE;
-		asker->answer = ANSWER_SENT;
-		return transfer_put(at, want);
+		return refusal_write(asker, head, at);
 	}
 	if (offer->state == OFFER_NONE && !health_askers_may_switch(core, now_ns)
 	    && health_has_turn(core, false, now_ns))

@@ -183,6 +183,8 @@ void skips_tick(struct core *core);
 void check_begin(struct core *core, const struct verdict *verdict, const struct hello *own);
 /* False: the replica has stopped, because the snapshot might replace the last correct state. */
 bool check_admits_snapshot(struct core *core);
+/* Whether the replica may give its snapshot to another one. */
+bool check_allows_copy(const struct core *core);
 void check_fail(struct core *core, const char *what);
 void check_stop_follow(struct core *core);
 void check_deliver(struct core *core, uint64_t sender, const struct wire_note *note,

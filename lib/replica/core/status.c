@@ -426,6 +426,10 @@ fetch_explain(const struct core *core)
 		why.text = "The replica has got the state, and its callback restore runs.";
 	} else if (!fetches && core->restoring == RESTORE_NONE && core->applied < core->commit) {
 		why.text = "The replica replays the commands of its log.";
+	} else if (core->fetch.refuser_nodeid != 0 && core->fetch.refuser_is_outvoted) {
+		why.text = "The replica on node # gives no snapshot, because its digest has "
+		    "differed from the majority. Start another replica that has the state.";
+		why.alarms = true;
 	} else if (core->fetch.refuser_nodeid != 0) {
 		why.text = "The snapshot of the replica on node # has failed. This one asks again.";
 	} else if (core->fetch.donor_failed) {

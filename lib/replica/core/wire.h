@@ -71,7 +71,7 @@ enum {
 	HELLO_UNDECIDED = 1 << 24,	/* see check.c; it is read only from a directory */
 	HELLO_OUTDATED = 1 << 25,	/* a restart or restore has replaced its state */
 	HELLO_BOUNDS = 1 << 26,		/* in a directory: its promises and HELLO_RELEASES count */
-	HELLO_OUTVOTED = 1 << 27,	/* see check.c; it is read only from a directory */
+	HELLO_OUTVOTED = 1 << 27,	/* a majority has had another digest; see check.c */
 };
 
 enum {
