@@ -164,13 +164,20 @@ def _daemon_pid() -> int | None:
 
 
 def _daemon_stop() -> None:
-    """systemd does not stop a daemon that the init script or a user has started."""
-    must("systemctl", "stop", "corosync")
+    """Returns when the present daemon has ended.  The caller must then restart the unit.
+
+    If a unit with Wants=corosync.service restarts meanwhile, systemd cancels the job, finishes the
+    stop, and starts the old program again.
+    """
+    done = command("systemctl", "stop", "corosync")
+    if done.returncode != 0 and "canceled" not in done.stderr:
+        raise Failure(f"corosync cannot be stopped: {done.stderr.strip()}")
+    # systemd does not stop a daemon that the init script or a user has started.
     if pid := _daemon_pid():
         with suppress(ProcessLookupError):
             os.kill(pid, signal.SIGTERM)
         until(START_PATIENCE_S, "corosync has not stopped",
-              lambda: [f"It runs outside its unit, as process {pid}."] * (_daemon_pid() == pid))
+              lambda: [f"It still runs as process {pid}."] * (_daemon_pid() == pid))
 
 
 def _daemon_start() -> bool:
@@ -224,7 +231,9 @@ class Switcher:
 
     def state(self) -> tuple[str | None, bool]:
         """Returns the side that runs with its own files, and whether Pacemaker runs."""
-        side = _side()
+        # A daemon that is still stopping or starting says nothing about the one that will run.
+        is_settled = show("corosync", "ActiveState", "Job") == ["active"]
+        side = _side() if is_settled else None
         # After a boot with our unit, its watchdog would soon end the distribution's daemon.
         if side and (self.store.differing(side, False)
                      or (side == THEIRS and "WATCHDOG_USEC=" in _daemon_read("environ"))):
