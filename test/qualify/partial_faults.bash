@@ -26,8 +26,9 @@ short_fits() { partial_fits && (($(ms) > quarantine_until_ms)); }
 # Diskless sbd may reset all nodes if the ring blocks for its watchdog timeout.
 needed_fits() { partial_fits && [ "$fencing" != sbd ]; }
 
-# The victim is excluded only while the others are a majority, so this limits the later faults of
-# the round.  A pair has no such majority, and either of its nodes may be fenced.
+# Tests whether the fault fits, and lowers `spare`, the number of nodes that later faults may take.
+# The victim is excluded only while the others are a majority.  A pair may have this fault too, but
+# has no node to spare, and either of its nodes may be fenced.
 lasting_fits()
 {
 	local surplus=$((size - ${#taken[@]} - 1 - (size / 2 + 1)))

@@ -240,7 +240,8 @@ causes_check()
 			excused "a victim was stopped during its fault"
 			continue
 		fi
-		# If the victim rejoins before its fence hits, Pacemaker fences it again for that.
+		# A victim that rejoins before its fence hits drops out again.  Pacemaker then
+		# orders a second fence, whose cause is the first one.
 		[[ $cause =~ ^(${causes[blow]})( fence)?$ ]] ||
 			grave "the fence of n$i has the cause ${causes[blow]}, and not '$cause'"
 	done

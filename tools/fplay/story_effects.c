@@ -170,8 +170,8 @@ results_behind(const struct story *story, const struct story_fence *fence)
 }
 
 /* Returns the time of the request that this result answers, or 0.  Results come in the order of
- * their requests, but a request may get none.  So this is the last unanswered request that no later
- * result needs. */
+ * their requests, but a request may get none.  So the search begins at the newest unanswered
+ * request, and steps back by one for each result that follows before the next request. */
 static int64_t
 order_find(const struct story *story, const struct story_fence *fence)
 {

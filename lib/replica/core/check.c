@@ -101,8 +101,8 @@ check_admits_snapshot(struct core *core)
 	return false;
 }
 
-/* A copy would serve the state that this replica must not serve.  The exception is the first view
- * of a history, because an operator's restart has then chosen this state. */
+/* An outvoted replica gives no snapshot, because the recipient would serve the wrong state.  The
+ * exception is the first view of a history, for which an operator's restart has chosen it. */
 bool
 check_allows_copy(const struct core *core)
 {
