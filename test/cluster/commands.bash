@@ -34,11 +34,14 @@ place_only_moved()
 
 is_settled() { online_are "$at" "$(nodes_in up | sed 's/^/n/' | paste -s -d ' ')" && place_runs; }
 
+# Only the status of a quorate node counts.  A node that is cut off becomes its own DC, and then
+# shows a lost node as stopped while the others have yet to fence it.
 is_fenced()		# I
 {
 	local i
 	for i in $(nodes_in up); do
-		! status_has "$i" node "name=n$1" online=false unclean=false || return 0
+		status_has "$i" node "name=n$1" online=false unclean=false || continue
+		! quorum_is "$i" with || return 0
 	done
 	return 1
 }
