@@ -79,6 +79,18 @@ def lacks_old_majority(node: int, ours: Check) -> bool:
     return False
 
 
+def lacks_next_majority(node: int, ours: Check) -> bool:
+    """Whether absent nodes could have a second quorum by starting with a file they have not loaded.
+
+    Corosync 3 keeps counting the votes that such a node has last announced.
+    """
+    members = ours.nodes[node].members
+    absent = [ours.nodes[n] for n, _ in ours.nodes[node].votes if n not in members]
+    return bool(members) and any(state.votes_on_disk != state.votes
+                                 and lead(members, dict(state.votes_on_disk)) < 0
+                                 for state in absent)
+
+
 def waits_for_equal_votes(node: int, ours: Check) -> bool:
     """Each of their nodes loads and counts for itself, while our ring does both as a whole.
 
@@ -109,7 +121,7 @@ def member_exemption(node: int, member: int, theirs: Check, ours: Check) -> str:
 def quorum_exemption(node: int, theirs: Check, ours: Check) -> str:
     if is_outdated_only_here(node, theirs, ours):
         return "a node has started without an edit that only we accept"
-    if lacks_old_majority(node, ours):
+    if lacks_old_majority(node, ours) or lacks_next_majority(node, ours):
         return "the members have no majority by the votes of an absent node"
     if waits_for_equal_votes(node, ours):
         return "a ring without quorum has files with different votes"
