@@ -147,6 +147,8 @@ mutant - "a chosen replica drops entries that another has committed" "a choice a
 driver=disputes
 mutant - "an outvoted replica gives its snapshot" \
     "only an outvoted replica could give a snapshot" offer '!check_allows_copy(core)' 'false'
+mutant - "a refused request keeps an old snapshot" \
+    "a backup of a donor that refuses its snapshot" offer 'if (want_is_served(core, want))' ''
 mutant - "an outvoted replica blocks a restart" "a restart from an outvoted replica" check \
     ' || core->view.electorate.founding' ''
 

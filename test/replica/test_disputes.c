@@ -220,6 +220,51 @@ outvoted_donates(void)
 	check(acknowledges(3) && nodes[3].state == nodes[1].state, "its state is copied");
 }
 
+/* Repeats the request of corosync-replicatool for the present state of replica 1. */
+static bool
+backup_begins(void)
+{
+	struct core *core = &nodes[1].core;
+	const uint64_t tool = 7, position = core->applied;
+
+	for (unsigned int ms = 0; ms < CHECKS_MS; ms += 10) {
+		const struct snapshot *snapshot;
+
+		(void) core_loan_begin(core, tool, position, now_ns);
+		snapshot = core_loan_use(core, tool, now_ns);
+		if (snapshot != NULL)
+			return snapshot->index == position;
+		time_pass(10, true);
+	}
+	return false;
+}
+
+/* Replica 1 has made a snapshot before the last command, as a compaction does.  Replica 2 then
+ * asks for a snapshot again and again. */
+static void
+donor_lends(const char *name, bool is_outvoted)
+{
+	struct core *donor = &nodes[1].core;
+
+	scene_begin(name, "");
+	(void) acknowledges(0);
+	meet("01", false);
+	time_pass(CHECKS_MS, true);
+	(void) acknowledges(0);
+	time_pass(50, true);
+	donor->settings.keep_bytes = 1 << 20;
+	(void) core_snapshot_lend(donor, 0, now_ns);
+	time_pass(50, true);
+	(void) acknowledges(0);
+	time_pass(50, true);
+	donor->is_outvoted = is_outvoted;
+	meet("12", false);
+	check(donor->offer.state == OFFER_MADE && donor->offer.snapshot.index < donor->applied,
+	    "the scene reaches its case");
+	check(backup_begins(), "the backup gets the present state");
+	check(acknowledges(2) != is_outvoted, "only a correct state is copied");
+}
+
 /* Replica 0 is restarted as the only node, and the cluster then grows again. */
 static void
 restart_alone(void)
@@ -275,6 +320,8 @@ main(void)
 	copies_take_slots("copies offer a snapshot to a former voter", true);
 	outvoted_returns();
 	outvoted_donates();
+	donor_lends("a backup of a donor", false);
+	donor_lends("a backup of a donor that refuses its snapshot", true);
 	ancestors_return("01");
 	ancestors_return("02");
 	ancestors_return("012");

@@ -78,6 +78,28 @@ asker_update(const struct core *core, struct asker *asker, const struct transfer
 	asker->want = *want;
 }
 
+static bool
+want_needs_snapshot(const struct core *core, const struct transfer *want)
+{
+	return want->stateless || want->index < most(core->log.base, core->skipped);
+}
+
+/* An asker chooses a donor that has announced a failure only if all donors have one. */
+static bool
+failure_is_unannounced(const struct core *core)
+{
+	return core->failed != 0 && !(core->view.rules->wishes && (core->view.said & HELLO_FAILED));
+}
+
+static bool
+want_is_served(const struct core *core, const struct transfer *want)
+{
+	return !want_needs_snapshot(core, want)
+	    || (check_allows_copy(core) && !failure_is_unannounced(core));
+}
+
+/* A request that is not served must not keep the snapshot.  It is repeated without end, and a
+ * backup or a compaction that needs a newer snapshot would wait as long. */
 void
 offer_deliver(struct core *core, uint64_t sender, const struct transfer *want, uint64_t now_ns)
 {
@@ -93,7 +115,8 @@ offer_deliver(struct core *core, uint64_t sender, const struct transfer *want, u
 	}
 	asker_update(core, asker, want, now_ns);
 	asker->want.to = sender;
-	offer->used_ns = offer->asked_ns = now_ns;
+	if (want_is_served(core, want))
+		offer->used_ns = offer->asked_ns = now_ns;
 }
 
 void
@@ -367,17 +390,15 @@ static uint8_t *
 want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint8_t *at,
     uint64_t now_ns)
 {
-	const struct transfer *want = &asker->want;
 	struct offer *offer = &core->offer;
 
-	if (!want->stateless && want->index >= most(core->log.base, core->skipped)) {
+	if (!want_needs_snapshot(core, &asker->want)) {
 		head->type = WIRE_ENTRIES;
 		return entries_write(core, asker, at, now_ns);
 	}
 	if (!check_allows_copy(core))
 		return refusal_write(asker, head, at);
-	/* An asker chooses a donor that has announced a failure only if all donors have one. */
-	if (core->failed != 0 && !(core->view.rules->wishes && (core->view.said & HELLO_FAILED)))
+	if (failure_is_unannounced(core))
 		return NULL;
 	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
 		head->type = WIRE_PIECE;
