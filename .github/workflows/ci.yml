@@ -55,6 +55,9 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: .ci/run --all
       - if: failure()
         uses: actions/upload-artifact@v4

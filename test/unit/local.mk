@@ -24,7 +24,7 @@ unit_scripts += test/unit/test_setup_advice.py test/unit/test_setup_messages.py
 EXTRA_DIST += test/unit/crm_mon test/unit/explain
 TESTS += $(unit_scripts)
 EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \
-	test/unit/timeline_browser.js
+	test/unit/timeline_browser.js test/package.json
 
 unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
 	test/unit/test_config_keys test/unit/test_config_parse test/unit/test_config_styles \

@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # corosync-fplay --timeline with a million records of four nodes.  A headless Chromium opens the
-# page, zooms and filters; this needs Node.js with playwright-core.  Run it in the build tree.
+# page, zooms and filters; this needs what test/package.json lists.  Run it in the build tree.
 #
 #	PICTURES=DIR	store pictures of the page there
 . "$(dirname "$0")/../support/check.sh"
