@@ -157,7 +157,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_mandir}/man8/corosync-vqsim.8*
 
 %changelog
-* Tue Jan 05 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.6.0-1
+* Fri Jan 08 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.6.0-1
 - Packages of version 0.6.0
 
 * Mon Jan 04 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.5.0-1
