@@ -8,6 +8,20 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects -Wall -Wno-portability -Wno-overri
 AM_SILENT_RULES([yes])
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
+
+# The sources are C23.  Compilers before GCC 14, such as that of Debian 12, know it by the name of
+# its draft.
+AC_MSG_CHECKING([for the option that selects C23])
+cs_cflags=$CFLAGS
+for C_STANDARD in -std=gnu23 -std=gnu2x none; do
+  CFLAGS="$cs_cflags $C_STANDARD"
+  AC_COMPILE_IFELSE([AC_LANG_SOURCE([[int unnamed(int) { return 0; }]])], [break])
+done
+CFLAGS=$cs_cflags
+AC_MSG_RESULT([$C_STANDARD])
+AS_IF([test "$C_STANDARD" = none], [AC_MSG_ERROR([$CC does not compile C23: install GCC 16])])
+AC_SUBST([C_STANDARD])
+
 AM_PROG_AR
 AM_PROG_CC_C_O
 LT_INIT([disable-static])

@@ -22,7 +22,7 @@ analyzer() {
 		*/cipher_nss.c) grep -q '^#define HAVE_NSS' "$build/config.h" || continue ;;
 		esac
 		# shellcheck disable=SC2086 # The flags of NSS are several words.
-		${CC:-gcc} -fanalyzer -O1 -std=gnu11 -Wall -D_GNU_SOURCE -I. -Iinclude -I"$build" \
+		${CC:-gcc} -fanalyzer -O1 -std=gnu2x -Wall -D_GNU_SOURCE -I. -Iinclude -I"$build" \
 			-DCS_SYSCONFDIR='"/etc"' -DCS_LOCALSTATEDIR='"/var"' \
 			-DCS_RUNSTATEDIR='"/run"' -DCS_ENGINEDIR='"/usr/lib"' \
 			-DCS_PROGRAMDIR='"/usr/libexec"' -DCS_LIBDIR='"/usr/lib"' $nss \

@@ -18,7 +18,7 @@ seconds=${FUZZ_SECONDS:-20}
 runs=${FUZZ_RUNS:--1}
 targets=${*:-wire totem config cpg ipc data_ring sync crypto door cfg votequorum replica lastword
 	dispatch cmap sam hello broker explain text import kernel replies witness}
-flags="-g -O1 -std=gnu11 -D_GNU_SOURCE
+flags="-g -O1 -std=gnu2x -D_GNU_SOURCE
 	-fsanitize=fuzzer,address,undefined,implicit-conversion,local-bounds
 	-fno-sanitize-recover=all -fno-omit-frame-pointer -fno-sanitize-coverage=stack-depth"
 

@@ -23,7 +23,7 @@ here=$sources/test/sim
 rm -rf "$dir"
 mkdir -p "$dir"
 for file; do
-	${CC:-cc} -std=gnu11 -D_GNU_SOURCE -I"$sources" -I"$sources/include" -O0 --coverage -c \
+	${CC:-cc} -std=gnu2x -D_GNU_SOURCE -I"$sources" -I"$sources/include" -O0 --coverage -c \
 	    -o "$dir/$(basename "$file" .c).o" "$sources/$file"
 done
 for program in vs vc scenario; do

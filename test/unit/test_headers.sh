@@ -30,7 +30,7 @@ compile()
 
 cd "$top" || exit 99
 for header in $(scripts/sources | grep -E '^(exec|lib|include|test|examples)/.*[.]h$'); do
-	compile "$cc -D_GNU_SOURCE -std=gnu11 -Wall -Wextra -Wno-unused-function" header.c "$header"
+	compile "$cc -D_GNU_SOURCE -std=gnu2x -Wall -Wextra -Wno-unused-function" header.c "$header"
 done
 # A gap in what a client shares with the daemon would have another size in a 32-bit client.
 for header in include/corosync/ipc/*_wire.h; do
