@@ -58,8 +58,7 @@ AS_IF([test "x$with_nss" != xno], [
     AS_IF([test "x$with_nss" = xyes], [AC_MSG_ERROR([NSS was not found: install libnss3-dev])])
     AC_MSG_WARN([NSS was not found: this daemon cannot encrypt frames; install libnss3-dev])])
 ])
-AS_IF([test "x$have_nss" = xyes], [AC_DEFINE([HAVE_NSS], [1], [Frames can be encrypted.])
-  NSS_LIBS="-Wl,--push-state,--as-needed $NSS_LIBS -Wl,--pop-state"])
+AS_IF([test "x$have_nss" = xyes], [AC_DEFINE([HAVE_NSS], [1], [Frames can be encrypted.])])
 AM_CONDITIONAL([HAVE_NSS], [test "x$have_nss" = xyes])
 
 # librdmacm is loaded at run time, and only its header is needed.

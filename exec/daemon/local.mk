@@ -19,5 +19,7 @@ corosync_SOURCES = exec/daemon/blackbox.c exec/daemon/blackbox.h exec/daemon/dae
 corosync_SOURCES += exec/daemon/daemon_control.c exec/daemon/daemon_links.c exec/daemon/daemon_patience.c
 corosync_SOURCES += exec/daemon/daemon_clear.c exec/daemon/reload_fixed.c exec/daemon/daemon_json.c
 corosync_SOURCES += exec/daemon/nodes_check.c
+# pkg-config also names the TLS and mail libraries of NSS, which the daemon does not use.
+corosync_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 corosync_LDADD = libcore.la libtotem.la libnet.la libipc.la libbase.la $(QB_LIBS) \
 	-ldl -lpthread

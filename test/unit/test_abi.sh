@@ -74,6 +74,8 @@ for name in cfg cmap confdb cpg quorum sam votequorum; do
 		ok "our $name.h has the layouts and constants" header_holds $name "$top/include"
 done
 ok "a program with our sam.h is restarted" sam_works "$top/include" "$ours"
+ok "the daemon links libqb, but not the TLS library of NSS" \
+    test "$(readelf -d corosync | grep -o -E 'libqb|libssl3')" = libqb
 
 # --- programs of the distribution ---
 

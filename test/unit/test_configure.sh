@@ -22,7 +22,7 @@ while read -r result; do
 done << 'END'
 .define HAVE_NSS 1
 NSS_CFLAGS='-Inss'
-NSS_LIBS='.* -Lnss .*'
+NSS_LIBS='-Lnss'
 QB_LIBS='-Lqb'
 HAVE_CHECK_TRUE=''
 CHECK_CFLAGS='-Icheck'
