@@ -24,6 +24,10 @@ AC_SUBST([C_STANDARD])
 
 AM_PROG_AR
 AM_PROG_CC_C_O
+
+# Some linkers write RPATH by default, which overrides LD_LIBRARY_PATH.  libtool then links each
+# program of the build directory again when it first runs, and gives it another name.
+LDFLAGS="-Wl,--enable-new-dtags $LDFLAGS"
 LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG
 PKG_INSTALLDIR

@@ -45,7 +45,7 @@ released_build()	# COMMIT TARGET...
 	rm -rf "${tree[old]}" && mkdir -p "${tree[old]}" && cd "${tree[old]}" &&
 		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
-		    CFLAGS=-Og &&
+		    CFLAGS=-Og LDFLAGS=-Wl,--enable-new-dtags &&
 		make -j2 -f Makefile -f - LIBTOOL="$top/test/support/quick_libtool" "${@:2}" \
 		    <<< "${released_rules-}" && echo "$*" > built
 )

@@ -76,6 +76,8 @@ done
 ok "a program with our sam.h is restarted" sam_works "$top/include" "$ours"
 ok "the daemon links libqb, but not the TLS library of NSS" \
     test "$(readelf -d corosync | grep -o -E 'libqb|libssl3')" = libqb
+ok "no library has an RPATH, which would override LD_LIBRARY_PATH" \
+    test "$(readelf -d "$ours"/lib*.so | grep -c -F '(RPATH)')" = 0
 
 # --- programs of the distribution ---
 
