@@ -17,7 +17,7 @@ cd "$top" || exit 99
 
 analyzer() {
 	nss=$(sed -n 's/^NSS_CFLAGS = //p' "$build/Makefile")
-	for file in exec/*/*.c exec/*/*/*.c lib/*/*.c tools/*/*.c examples/*/*.c; do
+	for file in exec/*/*.c exec/*/*/*.c lib/*/*.c lib/*/*/*.c tools/*/*.c examples/*/*.c; do
 		case $file in
 		*/cipher_nss.c) grep -q '^#define HAVE_NSS' "$build/config.h" || continue ;;
 		esac
@@ -54,11 +54,12 @@ for tool in "$@"; do
 		failed=1
 		continue
 	}
+	version=
 	case $tool in
-	gcc) analyzer ;;
+	gcc) version=$($program -dumpversion) && analyzer ;;
 	cppcheck) checker ;;
 	esac >"$log/$tool.found"
-	sed -n "s/^$tool //p" "$known" | cut -d' ' -f1,2 | sort -u >"$log/$tool.known"
+	grep -E "^$tool(-${version%%.*})? " "$known" | cut -d' ' -f2,3 | sort -u >"$log/$tool.known"
 	if diff "$log/$tool.known" "$log/$tool.found" >"$log/$tool.diff"; then
 		echo "ok: $tool: $(wc -l <"$log/$tool.known") findings known, no others"
 	else
