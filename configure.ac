@@ -1,5 +1,5 @@
 AC_PREREQ([2.69])
-AC_INIT([corosync], [0.6.0])
+AC_INIT([corosync], [0.7.0])
 AC_CONFIG_SRCDIR([exec/totem/totem.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIR([m4])

@@ -3,7 +3,7 @@
 # 3.99 for the same reason.  "make rpm" builds them, or "rpmbuild -ta corosync-*.tar.gz" does.
 # The administrator's files are ghosts: they belong to the package without being in it, so rpm keeps
 # them when it replaces the distribution's package.
-%global executive 0.6.0
+%global executive 0.7.0
 %{!?_unitdir:%global _unitdir /usr/lib/systemd/system}
 
 Name:           corosync
@@ -157,6 +157,9 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_mandir}/man8/corosync-vqsim.8*
 
 %changelog
+* Fri Jan 08 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.7.0-1
+- Packages of version 0.7.0
+
 * Fri Jan 08 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.6.0-1
 - Packages of version 0.6.0
 
