@@ -9,18 +9,27 @@ AM_SILENT_RULES([yes])
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
 
-# The sources are C23.  Compilers before GCC 14, such as that of Debian 12, know it by the name of
-# its draft.
-AC_MSG_CHECKING([for the option that selects C23])
-cs_cflags=$CFLAGS
-for C_STANDARD in -std=gnu23 -std=gnu2x none; do
-  CFLAGS="$cs_cflags $C_STANDARD"
-  AC_COMPILE_IFELSE([AC_LANG_SOURCE([[int unnamed(int) { return 0; }]])], [break])
-done
-CFLAGS=$cs_cflags
-AC_MSG_RESULT([$C_STANDARD])
-AS_IF([test "$C_STANDARD" = none], [AC_MSG_ERROR([$CC does not compile C23: install GCC 16])])
+dnl CS_OPTIONS(VARIABLE, OPTIONS) appends those of the options that the compiler has for its target.
+AC_DEFUN([CS_OPTIONS], [
+  cs_cflags=$CFLAGS
+  for cs_option in $2; do
+    AC_MSG_CHECKING([whether $CC has $cs_option])
+    CFLAGS="$cs_cflags -Werror $cs_option"
+    AC_COMPILE_IFELSE([AC_LANG_SOURCE([[int variable;]])],
+      [AC_MSG_RESULT([yes]); $1="$$1 $cs_option"], [AC_MSG_RESULT([no])])
+  done
+  CFLAGS=$cs_cflags])
+
+# Without the last option, GCC leaves padding and the rest of a union uninitialised.  Clang always
+# zeroes them.
+C_STANDARD="-std=gnu23 -fstrict-flex-arrays=3"
+CS_OPTIONS([C_STANDARD], [-fzero-init-padding-bits=all])
 AC_SUBST([C_STANDARD])
+
+HARDEN_CFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -fstack-protector-strong"
+CS_OPTIONS([HARDEN_CFLAGS], [-fstack-clash-protection -fcf-protection -mbranch-protection=standard])
+AC_SUBST([HARDEN_CFLAGS])
+LDFLAGS="-Wl,-z,relro -Wl,-z,now $LDFLAGS"
 
 AM_PROG_AR
 AM_PROG_CC_C_O
@@ -50,6 +59,7 @@ AC_DEFUN([CS_LIBRARY], [PKG_CHECK_MODULES([$1], [$2], [$3], [
     $3], [$4])])])
 
 CS_LIBRARY([QB], [libqb >= 2.0], [], [AC_MSG_ERROR([libqb 2.0 was not found: install libqb-dev])])
+CS_LIBRARY([JSON], [json-c >= 0.16], [], [AC_MSG_ERROR([json-c was not found: install libjson-c-dev])])
 CS_LIBRARY([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
 AM_CONDITIONAL([HAVE_CHECK], [test "x$have_check" = xyes])
 
@@ -88,7 +98,9 @@ AC_SUBST([systemdsystemunitdir], [$with_systemdsystemunitdir])
 
 AC_ARG_ENABLE([werror], AS_HELP_STRING([--enable-werror], [warnings are errors]), [], [enable_werror=no])
 AC_ARG_VAR([WARN_CFLAGS], [warning options of the C compiler, overriding those of the project])
-: ${WARN_CFLAGS="-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings -Wundef -Wswitch-enum -Wvla -Wformat=2 -Wno-format-nonliteral"}
+AS_IF([test -z "${WARN_CFLAGS+set}"], [
+  WARN_CFLAGS="-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings -Wundef -Wswitch-enum -Wvla -Wformat=2 -Wno-format-nonliteral"
+  CS_OPTIONS([WARN_CFLAGS], [-Wflex-array-member-not-at-end -Wduplicated-cond -Wlogical-op])])
 AS_IF([test "x$enable_werror" = xyes], [WARN_CFLAGS="$WARN_CFLAGS -Werror"])
 
 # The distribution's libraries have the names of ours.  Below /usr the loader takes those beside the
