@@ -9,21 +9,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <linux/futex.h>
 #include <linux/magic.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/vfs.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include <corosync/ipc/futex.h>
 #include "exec/ipc/internal.h"
-
-#ifndef SYS_futex
-#define SYS_futex	SYS_futex_time64
-#endif
 
 static bool
 ring_size_ok(uint32_t bytes)

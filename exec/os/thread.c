@@ -2,18 +2,13 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <errno.h>
-#include <linux/futex.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdint.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <corosync/ipc/futex.h>
 #include "exec/os/thread.h"
-
-#ifndef SYS_futex
-#define SYS_futex	SYS_futex_time64
-#endif
 
 #define THREAD_STACK_BYTES	(256u * 1024u)	/* getaddrinfo() with its plug-ins is the largest */
 

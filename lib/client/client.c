@@ -5,7 +5,6 @@
  * daemon.  <corosync/ipc/link.h> and <corosync/ipc/ring.h> describe the shared memory.
  */
 #include "config.h"
-#include <linux/futex.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
@@ -14,9 +13,9 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <corosync/ipc/futex.h>
 #include <corosync/ipc/link.h>
 #include "lib/client/client_private.h"
 
@@ -30,14 +29,6 @@
 /* These times begin when sending is refused, and begin again when a callback has ended. */
 #define REFUSED_READ_NS		200000000	/* then events are read ahead */
 #define REFUSED_BEHIND_NS	500000000	/* then the caller need not dispatch first */
-
-/* The system call takes these types, whatever time_t is. */
-#ifdef SYS_futex
-struct futex_time { long s, ns; };
-#else
-#define SYS_futex	SYS_futex_time64
-struct futex_time { int64_t s, ns; };
-#endif
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 struct client_list client_all = LIST_HEAD_INITIALIZER(client_all);

@@ -7,23 +7,18 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <linux/futex.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <corosync/ipc/futex.h>
 #include <corosync/ipc/memory.h>
 #include "lib/client/descriptors.h"
 #include "lib/sam/sam_private.h"
 
 #define ANSWER_LOOK_NS	100000000	/* between two signals to the supervisor */
-
-#ifndef SYS_futex
-#define SYS_futex	SYS_futex_time64
-#endif
 
 static int
 end_init(struct sam_channel *end, int fd)
@@ -112,7 +107,7 @@ sam_message_receive(const struct sam_channel *channel, struct sam_message *ret_m
 void
 sam_word_wait(uint32_t *word, uint32_t value, long ns)
 {
-	const struct { long s, ns; } limit = { .ns = ns };
+	const struct futex_time limit = { .ns = ns };
 
 	(void) syscall(SYS_futex, word, FUTEX_WAIT, value, &limit, NULL, 0);
 }

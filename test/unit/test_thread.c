@@ -6,14 +6,13 @@
 #include <endian.h>
 #include <errno.h>
 #include <linux/filter.h>
-#include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <corosync/ipc/futex.h>
 #include "exec/os/thread.h"
 #include "test/support/libcheck.h"
 
