@@ -1,4 +1,4 @@
-AC_PREREQ([2.69])
+AC_PREREQ([2.71])
 AC_INIT([corosync], [0.7.0])
 AC_CONFIG_SRCDIR([exec/totem/totem.h])
 AC_CONFIG_AUX_DIR([build-aux])
@@ -40,12 +40,6 @@ LDFLAGS="-Wl,--enable-new-dtags $LDFLAGS"
 LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG
 PKG_INSTALLDIR
-dnl Autoconf has this directory only since 2.70, unless the distribution has added it.
-AS_IF([test -z "$runstatedir"], [AC_SUBST([runstatedir], ['${localstatedir}/run'])])
-
-AC_DEFUN([CS_OLD_LIBC], [AC_MSG_ERROR([the C library is too old or not glibc: glibc 2.34 is needed, as in Debian 12, Ubuntu 22.04, RHEL 9 and later])])
-AC_CHECK_HEADERS([execinfo.h sys/queue.h], [], [CS_OLD_LIBC])
-AC_CHECK_FUNCS([close_range posix_spawn_file_actions_addclosefrom_np], [], [CS_OLD_LIBC])
 
 # With 32 bits, stat() and readdir() fail on large inode numbers, and the log file ends at 2 GiB.
 # The option is not in config.h, which few files include.  time_t must stay that of libqb.
@@ -60,20 +54,15 @@ AC_DEFUN([CS_LIBRARY], [PKG_CHECK_MODULES([$1], [$2], [$3], [
 
 CS_LIBRARY([QB], [libqb >= 2.0], [], [AC_MSG_ERROR([libqb 2.0 was not found: install libqb-dev])])
 CS_LIBRARY([JSON], [json-c >= 0.16], [], [AC_MSG_ERROR([json-c was not found: install libjson-c-dev])])
-CS_LIBRARY([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
-AM_CONDITIONAL([HAVE_CHECK], [test "x$have_check" = xyes])
+CS_LIBRARY([NSS], [nss >= 3.67], [], [AC_MSG_ERROR([NSS was not found: install libnss3-dev])])
+CS_LIBRARY([NCURSES], [ncursesw], [], [AC_MSG_ERROR([ncurses was not found: install libncurses-dev])])
+CS_LIBRARY([CHECK], [check >= 0.15], [], [AC_MSG_ERROR([Check was not found: install check])])
 
-# Without NSS the daemon refuses configurations that ask for encryption.
-AC_ARG_WITH([nss], AS_HELP_STRING([--without-nss], [build a daemon that cannot encrypt frames]),
-  [], [with_nss=check])
-have_nss=no
-AS_IF([test "x$with_nss" != xno], [
-  CS_LIBRARY([NSS], [nss >= 3.67], [have_nss=yes], [
-    AS_IF([test "x$with_nss" = xyes], [AC_MSG_ERROR([NSS was not found: install libnss3-dev])])
-    AC_MSG_WARN([NSS was not found: this daemon cannot encrypt frames; install libnss3-dev])])
-])
-AS_IF([test "x$have_nss" = xyes], [AC_DEFINE([HAVE_NSS], [1], [Frames can be encrypted.])])
-AM_CONDITIONAL([HAVE_NSS], [test "x$have_nss" = xyes])
+AC_MSG_CHECKING([for Python 3.11 or later])
+AS_IF([python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>&AS_MESSAGE_LOG_FD],
+  [AC_MSG_RESULT([yes])],
+  [AC_MSG_RESULT([no])
+   AC_MSG_ERROR([python3 is missing or older than Python 3.11: install python3])])
 
 # librdmacm is loaded at run time, and only its header is needed.
 have_verbs=no
@@ -82,10 +71,6 @@ VERBS_CFLAGS="$VERBS_CFLAGS $RDMACM_CFLAGS"
 AS_IF([test "x$have_verbs" = xno], [
   AC_MSG_WARN([libibverbs and librdmacm were not found: transport iba will not work; install libibverbs-dev and librdmacm-dev])])
 AM_CONDITIONAL([HAVE_VERBS], [test "x$have_verbs" = xyes])
-
-CS_LIBRARY([NCURSES], [ncursesw], [
-  AC_DEFINE([HAVE_NCURSES], [1], [corosync-top has a live display])
-], [AC_MSG_WARN([ncurses was not found: corosync-top will have no live display; install libncurses-dev])])
 
 CS_LIBRARY([PROTON], [libqpid-proton >= 0.37], [have_proton=yes], [have_proton=no
   AC_MSG_NOTICE([Qpid Proton was not found: examples/broker will not be built])])

@@ -19,7 +19,6 @@ analyzer() {
 	nss=$(sed -n 's/^NSS_CFLAGS = //p' "$build/Makefile")
 	for file in exec/*/*.c exec/*/*/*.c lib/*/*.c lib/*/*/*.c tools/*/*.c examples/*/*.c; do
 		case $file in
-		*/cipher_nss.c) grep -q '^#define HAVE_NSS' "$build/config.h" || continue ;;
 		esac
 		# shellcheck disable=SC2086 # The flags of NSS are several words.
 		${CC:-gcc} -fanalyzer -O1 -std=gnu2x -Wall -D_GNU_SOURCE -I. -Iinclude -I"$build" \

@@ -1,13 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The summary of a test run, and checks that look for what tests do not see: sanitizers, valgrind,
 # static analysis.
-EXTRA_DIST += test/analyze.sh test/analyze.known test/summary test/summary.sh test/no_check.sh \
-	.ci/skips
+EXTRA_DIST += test/analyze.sh test/analyze.known test/summary test/summary.sh .ci/skips
 TESTS += test/summary.sh test/known.sh
 EXTRA_DIST += test/known.sh test/KNOWN-FAILURES.md
-if !HAVE_CHECK
-TESTS += test/no_check.sh
-endif
 
 # test/queue takes the place of automake's runner.
 EXTRA_DIST += test/queue test/queue.table test/queue.sh

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The ciphers and the derivation of keys, from a library.  cipher_nss.c uses NSS; cipher_none.c is
- * for a daemon that was built without one.
+ * The ciphers and the derivation of keys, which cipher_nss.c takes from NSS.
  */
 #ifndef CRYPTO_CIPHER_H
 #define CRYPTO_CIPHER_H
@@ -16,7 +15,7 @@ struct cipher_key;	/* one key, to seal or to open */
 
 enum cipher_use { CIPHER_SEAL, CIPHER_OPEN };
 
-/* 0, -EOPNOTSUPP, -ENOMEM or -EIO. */
+/* 0, -ENOMEM or -EIO. */
 int cipher_new(const uint8_t *secret, size_t len, struct cipher **ret_cipher);
 struct cipher *cipher_free(struct cipher *cipher);
 

@@ -25,12 +25,6 @@ struct cipher {
 /* PK11_AEADOp() takes pointers without const, but only reads what they point to. */
 #define UNCONST(pointer)	((unsigned char *) (uintptr_t) (pointer))
 
-bool
-crypto_supported(void)
-{
-	return true;
-}
-
 /* In FIPS mode, NSS takes a key from outside only if it is encrypted with one of its own. */
 static PK11SymKey *
 key_unwrap(PK11SlotInfo *slot, const uint8_t *value, size_t len, CK_MECHANISM_TYPE target,

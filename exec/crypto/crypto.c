@@ -398,8 +398,6 @@ crypto_new(const struct crypto_config *config, struct crypto **ret_crypto)
 	struct crypto *c;
 	int r;
 
-	if (!crypto_supported())
-		return -EOPNOTSUPP;
 	if (config->cipher == CRYPTO_NONE || config->cipher >= CRYPTO_CIPHER_COUNT
 	    || config->key_len < CRYPTO_KEY_BYTES_MIN || config->key_len > CRYPTO_KEY_BYTES_MAX)
 		return -EINVAL;

@@ -106,10 +106,8 @@ struct crypto_opened {
 	uint8_t reply[CRYPTO_HELLO_BYTES];
 };
 
-/* False: this daemon was built without NSS. */
-bool crypto_supported(void);
-/* Returns 0, -EOPNOTSUPP (see above), -EINVAL, -ENOMEM or -EIO (NSS refuses).  Not to be called
- * before a fork(): the library refuses to work in the child. */
+/* Returns 0, -EINVAL, -ENOMEM or -EIO (NSS refuses).  Not to be called before a fork(): the library
+ * refuses to work in the child. */
 int crypto_new(const struct crypto_config *config, struct crypto **ret_crypto);
 /* Accepts NULL; returns NULL. */
 struct crypto *crypto_free(struct crypto *crypto);

@@ -59,12 +59,6 @@ key_read(const struct config *config, uint8_t key[CRYPTO_KEY_BYTES_MAX],
 	size_t len = strlen(config->sealing.key);
 
 	why[0] = '\0';
-	if (!crypto_supported()) {
-		(void) snprintf(why, KEY_FILE_WHY_MAX, "the configuration asks for encryption, "
-		    "but this corosync was built without NSS; install libnss3-dev and build it "
-		    "again");
-		return -EOPNOTSUPP;
-	}
 	if (len == 0)
 		return key_file_read(daemon_key_path(config), key, why);
 	if (len < CRYPTO_KEY_BYTES_MIN || len > CRYPTO_KEY_BYTES_MAX) {

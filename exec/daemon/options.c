@@ -15,11 +15,6 @@
 
 /* The packages replace those of version 3, so their version begins with this. */
 #define GENERATION	"3.99"
-#ifdef HAVE_NSS
-#define CRYPTO_MODELS	" nss"
-#else
-#define CRYPTO_MODELS	""
-#endif
 
 enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT, OPTION_ENDED,
     OPTION_JSON };
@@ -72,7 +67,7 @@ options_version(FILE *to)
 	fputs("Corosync Cluster Engine, version '" GENERATION "+" PACKAGE_VERSION "'\n"
 	    "Copyright (c) 2026 The cluster executive authors\n\n"
 	    "Built-in features: systemd vqsim\n"
-	    "Available crypto models:" CRYPTO_MODELS "\n"
+	    "Available crypto models: nss\n"
 	    "Available compression models:\n"
 	    "Compatible with programs for version '" GENERATION "'\n", to);
 }

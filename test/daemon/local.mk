@@ -15,10 +15,8 @@ daemon_tests = test/daemon/test_cfg test/daemon/test_cfg_shutdown test/daemon/te
 	test/daemon/test_ipc_hostile test/daemon/test_ipc_memory test/daemon/test_ipc_poll \
 	test/daemon/test_ipc_slow test/daemon/test_libcmap test/daemon/test_libcpg \
 	test/daemon/test_libquorum test/daemon/test_ipc_batch
-if HAVE_CHECK
 check_PROGRAMS += $(daemon_tests)
 TESTS += $(daemon_tests)
-endif
 
 # The libraries.  test_cfg also runs ./corosync-cfgtool, and test_libcpg runs ./corosync.
 client_test_libs = libcorosync_common.la $(CHECK_LIBS) -lpthread

@@ -94,10 +94,6 @@ assert client["service"] == "cpg" and client["events"] > 0, client
 END
 
 # --- the terminal: 80x24, then wide, then tiny; q quits
-grep -q 'define HAVE_NCURSES' config.h || {
-	skip "the terminal" "The build has no ncurses."
-	checks_end
-}
 TERM=xterm timeout 30 python3 - << 'END' > "$dir/screen" 2>&1 || fail "the terminal" "$dir/screen"
 import fcntl, os, pty, select, signal, struct, termios, time
 

@@ -86,7 +86,6 @@ endif
 test_fuzz_replay_broker_SOURCES = test/fuzz/target_broker.c examples/broker/op.c \
 	examples/broker/queues.c $(replay_common)
 test_fuzz_replay_broker_CFLAGS = $(AM_CFLAGS) $(PROTON_CFLAGS)
-if HAVE_CHECK
 check_PROGRAMS += test/fuzz/replay_cpg
 test_fuzz_replay_cpg_SOURCES = test/fuzz/target_cpg.c $(replay_common)
 test_fuzz_replay_cpg_LDADD = libcpgengine.la libmockhost.la libbase.la
@@ -94,7 +93,6 @@ check_PROGRAMS += test/fuzz/replay_dispatch
 test_fuzz_replay_dispatch_SOURCES = test/fuzz/target_dispatch.c exec/services/engines.c \
 	$(replay_common)
 test_fuzz_replay_dispatch_LDADD = exec/services/sync.lo libcpgengine.la libmockhost.la libbase.la
-endif
 EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/fuzz/corpus \
 	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c test/fuzz/fuzz_edit.py
 EXTRA_DIST += test/fuzz/fuzz_agent.py test/fuzz/fuzz_status.py
@@ -115,10 +113,8 @@ fuzz-parts:
 	@echo $(filter-out %.la %.lo,$($(fuzz_program)_LDADD))
 
 # Opening encrypted frames: 20,000 inputs from a seed; "test/fuzz/fuzz_crypto 1000000" runs a million.
-if HAVE_NSS
 check_PROGRAMS += test/fuzz/fuzz_crypto
 TESTS += test/fuzz/fuzz_crypto
-endif
 test_fuzz_fuzz_crypto_SOURCES = test/fuzz/fuzz_crypto.c test/fuzz/target_crypto.c \
 	test/fuzz/input.h exec/base/assert.c exec/crypto/cipher_nss.c exec/crypto/random.c \
 	exec/crypto/senders.c exec/crypto/siphash.c exec/net/seal.c

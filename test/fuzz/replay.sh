@@ -8,8 +8,7 @@ top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 failed=0
 seen=0
 without=
-grep -q 'S\["HAVE_CHECK_TRUE"\]="#"' config.status 2>/dev/null && without="cpg dispatch"
-grep -q 'S\["HAVE_PROTON_TRUE"\]="#"' config.status 2>/dev/null && without="$without broker"
+grep -q 'S\["HAVE_PROTON_TRUE"\]="#"' config.status 2>/dev/null && without=broker
 # This program has the sanitizers in the plain build too, and runs there.
 [ "${PWD##*/}" != asan ] || without="$without totem"
 srcdir=$top sh "$top/test/fuzz/fuzz.sh" --limits || failed=1

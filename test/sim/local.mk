@@ -84,7 +84,6 @@ test_sim_predict_SOURCES = test/sim/predict.c test/sim/predict.h test/sim/predic
 test_sim_predict_LDADD = libvotequorumparts.la libbase.la
 TESTS += test/sim/predict
 
-if HAVE_CHECK
 check_PROGRAMS += test/sim/scenario
 test_sim_scenario_SOURCES = test/sim/scenario.c test/sim/scenario.h test/sim/scenario_receive.c \
 	test/sim/scenario_slow.c test/sim/scenario_wait.c test/sim/scenario_nodes.c \
@@ -94,7 +93,6 @@ test_sim_scenario_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_sim_scenario_LDADD = libsim.la $(CHECK_LIBS)
 test_sim_scenario_SOURCES += test/sim/scenario_rare.c test/sim/scenario_bridge.c
 TESTS += test/sim/scenario
-endif
 
 TESTS += test/sim/seeds.sh test/sim/scenarios.sh
 EXTRA_DIST += test/sim/seeds.sh test/sim/scenarios.sh test/sim/scenarios test/sim/trace \

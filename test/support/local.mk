@@ -11,10 +11,8 @@ check_LTLIBRARIES += libmockhost.la
 libmockhost_la_SOURCES = test/support/mock_host.c test/support/mock_host.h \
 	test/support/mock_server.c test/support/mock_store.c
 
-if HAVE_CHECK
 check_LTLIBRARIES += libcfgdaemon.la libcmapdaemon.la libquorumdaemon.la libcpgengine.la \
 	libipctoy.la
-endif
 
 # Each of these has one engine behind a real server, with a mock of its host.
 mock_sources = test/support/mock_daemon.c test/support/mock_daemon.h

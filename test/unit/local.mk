@@ -54,16 +54,10 @@ unit_tests += test/unit/test_quorumtool_witness
 if HAVE_VERBS
 unit_tests += test/unit/test_verbs
 endif
-if HAVE_NSS
 unit_tests += test/unit/test_crypto
-endif
-if HAVE_CHECK
 check_PROGRAMS += $(unit_tests)
 TESTS += $(unit_tests)
-if HAVE_NSS
 TESTS += test/unit/test_crypto_fips.sh
-endif
-endif
 
 # The ring and its network.
 test_unit_test_base_LDADD = libbase.la $(CHECK_LIBS)

@@ -144,14 +144,10 @@ done
 ok "a program with the distribution's sam.h is restarted" sam_works "$headers" "$theirs"
 
 # test_libcmap.c calls every function.
-if [ -e "$ours/libcmapdaemon.a" ]; then
-	read -r -a others < <(pkg-config --libs libqb check)
-	program_build "$headers" "$theirs" -I"$top" "$top/test/daemon/test_libcmap.c" \
-	    "$ours/libcmapdaemon.a" "${others[@]}" -lpthread
-	ok "test_libcmap, built for the distribution, passes with our library" program_run "$ours"
-else
-	skip "test_libcmap with the distribution's header" "The build has no check library."
-fi
+read -r -a others < <(pkg-config --libs libqb check)
+program_build "$headers" "$theirs" -I"$top" "$top/test/daemon/test_libcmap.c" \
+    "$ours/libcmapdaemon.a" "${others[@]}" -lpthread
+ok "test_libcmap, built for the distribution, passes with our library" program_run "$ours"
 
 # --- abidiff ---
 

@@ -15,22 +15,20 @@ ln -s "$top/configure" "$top/build-aux" "$top/exec" source || exit 99
 env -i PATH="$PATH" PKG_CONFIG_LIBDIR="$work" source/configure --no-create CC="${CC:-cc}" \
     --disable-dependency-tracking NSS_CFLAGS=-Inss NSS_LIBS=-Lnss QB_LIBS=-Lqb \
     CHECK_CFLAGS=-Icheck CHECK_LIBS=-Lcheck RDMACM_CFLAGS=-Irdmacm VERBS_CFLAGS=-Iverbs \
-    VERBS_LIBS=-Lverbs NCURSES_LIBS=-Lncurses WARN_CFLAGS=-Wall > said 2>&1 || cat said
+    VERBS_LIBS=-Lverbs NCURSES_LIBS=-Lncurses JSON_LIBS=-Ljson \
+    WARN_CFLAGS=-Wall > said 2>&1 || cat said
 
 while read -r result; do
 	ok "$result" grep -qx -- "$result" config.log
 done << 'END'
-.define HAVE_NSS 1
 NSS_CFLAGS='-Inss'
 NSS_LIBS='-Lnss'
 QB_LIBS='-Lqb'
-HAVE_CHECK_TRUE=''
 CHECK_CFLAGS='-Icheck'
 CHECK_LIBS='-Lcheck'
 HAVE_VERBS_TRUE=''
 VERBS_CFLAGS='-Iverbs -Irdmacm'
 VERBS_LIBS='-Lverbs'
-.define HAVE_NCURSES 1
 NCURSES_LIBS='-Lncurses'
 WARN_CFLAGS='-Wall'
 END

@@ -6,13 +6,8 @@
 . "$(dirname "$0")/../support/check.sh"
 built config.status
 
-part()			# CONDITIONAL TESTS LIBRARY
-{
-	case $(sed -n "s/^S\[\"$1_TRUE\"\]=//p" config.status) in
-	'""') echo "ok - $2 are built" ;;
-	'"#"') skip "$2" "The build has no $3." ;;
-	*) echo "not ok - configure does not know $1"; exit 1 ;;
-	esac
-}
-part HAVE_NSS "the tests of encryption" NSS
-part HAVE_VERBS "the tests of InfiniBand" libibverbs
+case $(sed -n 's/^S\["HAVE_VERBS_TRUE"\]=//p' config.status) in
+'""') echo "ok - the tests of InfiniBand are built" ;;
+'"#"') skip "the tests of InfiniBand" "The build has no libibverbs." ;;
+*) echo "not ok - configure does not know HAVE_VERBS"; exit 1 ;;
+esac

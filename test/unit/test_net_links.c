@@ -305,10 +305,6 @@ END_TEST
  * no address of each other. */
 START_TEST(session_is_proven_over_crossed_links)
 {
-	if (!crypto_supported()) {
-		test_skip("links", "The daemon was built without encryption.");
-		return;
-	}
 	nodes_new(_i == 0 ? NET_UDPU : NET_UDP, true);
 	if (_i == 0) {
 		introduce(0);

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Without ncurses it has no live display, but still prints text, JSON and metrics.
 sbin_PROGRAMS += corosync-top
 corosync_top_SOURCES = tools/common/json.c tools/common/json.h tools/top/top.c tools/top/top.h tools/top/top_counts.c \
 	tools/top/top_json.c tools/top/top_metrics.c tools/top/top_page.c tools/top/top_read.c tools/top/top_screen.c \

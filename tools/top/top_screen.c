@@ -5,19 +5,16 @@
  * daemon hangs.
  */
 #include "config.h"
-#include <stdlib.h>
-
-#include <corosync/util/clock.h>
-#include "tools/top/top.h"
-
-#ifdef HAVE_NCURSES
 #include <curses.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "tools/common/trouble.h"
+#include "tools/top/top.h"
 
 #define KEY_WAIT_MS	100
 #define LATE_MS		3000	/* longer than the interval: say that the daemon does not answer */
@@ -220,13 +217,3 @@ screen_run(unsigned int interval_ms)
 	/* The other thread may wait for a daemon that hangs. */
 	_exit(EXIT_SUCCESS);
 }
-#else
-int
-screen_run(unsigned int interval_ms)
-{
-	(void) interval_ms;
-	(void) fputs(PROGRAM ": this one was built without ncurses and has no live display: use "
-	    "--once, --json or --metrics\n", stderr);
-	return EXIT_FAILURE;
-}
-#endif
