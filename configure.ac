@@ -6,8 +6,16 @@ AC_CONFIG_MACRO_DIR([m4])
 AC_CONFIG_HEADERS([config.h])
 AM_INIT_AUTOMAKE([1.16 foreign subdir-objects -Wall -Wno-portability -Wno-override tar-pax])
 AM_SILENT_RULES([yes])
-AC_USE_SYSTEM_EXTENSIONS
+
+# A cross build has its own names for the compiler, which Autoconf knows.
+AS_IF([test -z "$CC$host_alias"], [CC=`$SHELL "$srcdir/scripts/compiler"`])
 AC_PROG_CC
+AC_MSG_CHECKING([whether $CC is GCC 16, Clang 22 or later])
+AS_IF([$SHELL "$srcdir/scripts/compiler" "$CC" >/dev/null],
+  [AC_MSG_RESULT([yes])],
+  [AC_MSG_RESULT([no])
+   AC_MSG_ERROR([$CC is not GCC 16, Clang 22 or a later version: install clang-22, or name such a compiler with CC=COMMAND])])
+AC_USE_SYSTEM_EXTENSIONS
 
 dnl CS_OPTIONS(VARIABLE, OPTIONS) appends those of the options that the compiler has for its target.
 AC_DEFUN([CS_OPTIONS], [
@@ -26,10 +34,32 @@ C_STANDARD="-std=gnu23 -fstrict-flex-arrays=3"
 CS_OPTIONS([C_STANDARD], [-fzero-init-padding-bits=all])
 AC_SUBST([C_STANDARD])
 
-HARDEN_CFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -fstack-protector-strong"
+# The checked functions of the C library need optimisation, and hide accesses from AddressSanitizer.
+# Another level in CFLAGS stays, because the compiler would warn about a second definition.
+AC_MSG_CHECKING([whether _FORTIFY_SOURCE=3 suits CFLAGS])
+HARDEN_CFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3"
+cs_cflags=$CFLAGS
+CFLAGS="$HARDEN_CFLAGS $CFLAGS"
+AC_COMPILE_IFELSE([AC_LANG_SOURCE([[
+#if _FORTIFY_SOURCE != 3 || !defined __OPTIMIZE__ || defined __SANITIZE_ADDRESS__
+#error
+#endif
+int variable;]])], [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); HARDEN_CFLAGS=])
+CFLAGS=$cs_cflags
+HARDEN_CFLAGS="$HARDEN_CFLAGS -fstack-protector-strong"
 CS_OPTIONS([HARDEN_CFLAGS], [-fstack-clash-protection -fcf-protection -mbranch-protection=standard])
 AC_SUBST([HARDEN_CFLAGS])
 LDFLAGS="-Wl,-z,relro -Wl,-z,now $LDFLAGS"
+
+# libtool leaves these two options out for libraries.
+AC_MSG_CHECKING([whether $CC makes position-independent programs by default])
+AC_COMPILE_IFELSE([AC_LANG_SOURCE([[int variable = __PIE__;]])], [AC_MSG_RESULT([yes])],
+  [AC_MSG_RESULT([no]); HARDEN_CFLAGS="$HARDEN_CFLAGS -fPIE"; LDFLAGS="-pie $LDFLAGS"])
+
+# For the tests that have the sanitizers in every build.
+SANITIZE_CFLAGS="-U_FORTIFY_SOURCE -fno-omit-frame-pointer -fsanitize=address,undefined"
+CS_OPTIONS([SANITIZE_CFLAGS], [-fsanitize=bounds-strict -fno-var-tracking])
+AC_SUBST([SANITIZE_CFLAGS], ["$SANITIZE_CFLAGS -fno-sanitize-recover=all"])
 
 AM_PROG_AR
 AM_PROG_CC_C_O

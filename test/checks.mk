@@ -31,7 +31,7 @@ test-names:
 	@echo $(TESTS) $(addprefix asan/,$(asan_units))
 
 # Optimizing these tests takes longer than running them.  The product's objects keep their flags.
-test/unit/%.o test/daemon/%.o: CFLAGS += -O0
+test/unit/%.o test/daemon/%.o: CFLAGS += -O0 -U_FORTIFY_SOURCE
 test/unit/test_votequorum_cases.o: CFLAGS += -O1
 
 # Tests copy this installation.  It is made before any of them runs, because "make install" links

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The core and a cluster of it, compiled once more with the sanitizers.  A program chooses their heap.
-sanitized_flags = $(AM_CFLAGS) -fno-omit-frame-pointer -fno-var-tracking \
-	-fsanitize=address,undefined,bounds-strict -fno-sanitize-recover=all
+sanitized_flags = $(AM_CFLAGS) $(SANITIZE_CFLAGS)
 check_LTLIBRARIES += test/fuzz/libcluster.la
 test_fuzz_libcluster_la_SOURCES = test/fuzz/fuzz_cluster.c test/fuzz/fuzz_cluster.h \
 	test/fuzz/fuzz_forge.c test/fuzz/fuzz_forge.h $(libtotem_la_SOURCES) $(libbase_la_SOURCES)
@@ -118,8 +117,7 @@ TESTS += test/fuzz/fuzz_crypto
 test_fuzz_fuzz_crypto_SOURCES = test/fuzz/fuzz_crypto.c test/fuzz/target_crypto.c \
 	test/fuzz/input.h exec/base/assert.c exec/crypto/cipher_nss.c exec/crypto/random.c \
 	exec/crypto/senders.c exec/crypto/siphash.c exec/net/seal.c
-test_fuzz_fuzz_crypto_CFLAGS = $(AM_CFLAGS) $(NSS_CFLAGS) -O1 -fno-omit-frame-pointer \
-	-fsanitize=address,undefined,bounds-strict -fno-sanitize-recover=all
+test_fuzz_fuzz_crypto_CFLAGS = $(sanitized_flags) $(NSS_CFLAGS) -O1
 test_fuzz_fuzz_crypto_LDFLAGS = -fsanitize=address,undefined
 test_fuzz_fuzz_crypto_LDADD = $(NSS_LIBS)
 

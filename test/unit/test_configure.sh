@@ -11,8 +11,8 @@ trap 'exit 99' HUP INT TERM
 
 # configure refuses a source tree in which it has run, so it gets another one.
 mkdir "$work/source" && cd "$work" || exit 99
-ln -s "$top/configure" "$top/build-aux" "$top/exec" source || exit 99
-env -i PATH="$PATH" PKG_CONFIG_LIBDIR="$work" source/configure --no-create CC="${CC:-cc}" \
+ln -s "$top/configure" "$top/build-aux" "$top/exec" "$top/scripts" source || exit 99
+env -i PATH="$PATH" PKG_CONFIG_LIBDIR="$work" source/configure --no-create \
     --disable-dependency-tracking NSS_CFLAGS=-Inss NSS_LIBS=-Lnss QB_LIBS=-Lqb \
     CHECK_CFLAGS=-Icheck CHECK_LIBS=-Lcheck RDMACM_CFLAGS=-Irdmacm VERBS_CFLAGS=-Iverbs \
     VERBS_LIBS=-Lverbs NCURSES_LIBS=-Lncurses JSON_LIBS=-Ljson \
