@@ -38,6 +38,8 @@ function strip(s,    out, token)
 		out = out substr(s, 1, RSTART - 1)
 		token = substr(s, RSTART, RLENGTH)
 		s = substr(s, RSTART + RLENGTH)
+		if (token == "\047" && out ~ /(^|[^A-Za-z0-9_])[0-9][A-Za-z0-9_.]*$/)
+			continue	# a digit separator
 		if (token == "/*") {
 			in_comment = 1
 		} else if (token == "//") {
@@ -173,7 +175,7 @@ function layer_breach(room, name, angle,    row, words)
 	    && (has_word(words, "system") || name ~ /\/(cache|units|utf8)\.h$/))
 		return ""
 	if (has_word(words, "memory") && angle \
-	    && name ~ /^(stdbool|stddef|stdint|stdlib|string|errno|limits|inttypes)\.h$/)
+	    && name ~ /^(std(bool|ckdint|def|int|lib)|string|errno|limits|inttypes)\.h$/)
 		return ""
 	return room " may use only itself and: " words
 }
@@ -290,7 +292,7 @@ function check_global(    name, behind)
 {
 	if (FILENAME !~ /^exec\/(totem|link|net|ipc|engines|base|crypto)\//)
 		return
-	if (FILENAME ~ /(assert|verbs\/cm)\.c$/)
+	if (FILENAME ~ /(assert|verbs\/cm)\.c$/ || code ~ /constexpr /)
 		return
 	if (code ~ /^\t*static / && code !~ /^\t*static (inline|_Noreturn)/ && is_mutable(code) &&
 	    (code ~ /^\t*static [^(]*[;=]/ || code ~ /^\t*static [^(]*\(\*[^;]*[;=]/)) {
@@ -303,7 +305,7 @@ function check_global(    name, behind)
 	if (code ~ /^\}[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*([;=]|\[)/) {
 		name = head
 		sub(/\{.*$/, "", name)
-		if (name !~ /(^|[^a-z_])(typedef|const)([^a-z_]|$)/)
+		if (name !~ /(^|[^a-z_])(typedef|const|constexpr)([^a-z_]|$)/)
 			say(FNR, "global", "variable of the whole process; put it into a struct")
 		return
 	}
@@ -474,6 +476,7 @@ is_c {
 		in_macro = $0 ~ /\\$/
 		next
 	}
+	gsub(/\[\[[^]]*\]\] */, "", code)
 	check_global()
 	if (code ~ /^\{[ \t]*$/) {
 		function_begin()

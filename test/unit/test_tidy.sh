@@ -194,6 +194,8 @@ for call in exit _exit abort; do
 	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
 		breaks banned-call lib/cpg/bad.c 7 "$call() in lib"
 done
+printf "int\\nf(int x)\\n{\\n\\treturn 1'000 + strcpy(x);\\n}\\n" |
+	breaks banned-call tools/top/bad.c 7 "strcpy() after a digit separator"
 printf 'int\nf(int n)\n{\n\tuint8_t x[n + 1];\n}\n' | breaks vla lib/cpg/bad.c 7 "char x[n + 1]"
 printf 'int\nf(int n)\n{\n\tstruct a *x[n];\n}\n' | breaks vla test/unit/bad.c 7 "struct a *x[n]"
 printf 'static int count;\n' | breaks global exec/totem/bad.c 4 "a static variable"
@@ -240,6 +242,11 @@ static const struct {
 } one = { 1 };
 _Static_assert(1 == 1, "");
 enum color { COLOR_RED = 1 };
+enum size : uint8_t { SIZE_SMALL = 1 };
+constexpr unsigned int LIMIT = 1'000;
+static constexpr char *NOTHING = nullptr;
+static_assert(LIMIT == 1'000);
+[[nodiscard]] bool is_small(int size);
 END
 clean "tables, prototypes and types"
 rm "$tree/exec/base/tables.c"
