@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# A cluster is upgraded node by node, and programs keep their old libraries meanwhile.  So each
-# released version and this version must work together: daemons in one ring, clients with daemons of
-# the other version, and engines that were built against the released header in this daemon.  There
-# is one test upgrade_COMMIT.test for each release, and this file has what they share.
+# A cluster is upgraded node by node, and programs keep their old libraries meanwhile.  So the
+# latest release and this version must work together: daemons in one ring, clients with daemons of
+# the other version, and engines that were built against the released header in this daemon.  This
+# file builds a release, and runs the programs of both versions.
 #
 # A VERSION is `old` for the release and `new` for this build.  A daemon can also be `mixed`, which
 # is the new daemon with the engines of the release.
@@ -18,11 +18,12 @@
 . "$here/links.bash"
 
 top=$here/../..
+latest=$("$top/test/support/releases" | tail -n 1)
 declare -A tree		# the build tree of each version
 client_version=()	# of the programs on each node
 load=(--rate 50)	# options of each node's cpgload
 
-# The first releases have this default, and all nodes should notice a failure after the same time.
+# With this timeout the nodes notice each fault of a test soon.
 totem_extra=$'\tsilence_timeout: 700\n'
 
 # --- the two versions -----------------------------------------------------------------------------
@@ -36,8 +37,13 @@ history_missing()	# COMMIT; prints the reason
 	echo "the history here does not contain it (git fetch --unshallow gets the whole history)"
 }
 
-# The settings of an outer make are not meant for this tree.  A test can add rules for make in the
-# variable released_rules.  Without optimization, a reload overflows a stack of 544c6014.
+# A release has no rule for its example of an engine, so make gets it from here.
+# shellcheck disable=SC2016
+released_rules='
+test/cluster/counter.so:
+	$(CC) -O1 -Iinclude -shared -fPIC -o $@ examples/engine/engine.c'
+
+# The settings of an outer make are not meant for this tree.
 released_build()	# COMMIT TARGET...
 (
 	unset MAKEFLAGS MFLAGS MAKELEVEL CFLAGS CPPFLAGS LDFLAGS srcdir
@@ -47,7 +53,7 @@ released_build()	# COMMIT TARGET...
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
 		    CFLAGS=-Og LDFLAGS=-Wl,--enable-new-dtags &&
 		make -j2 -f Makefile -f - LIBTOOL="$top/test/support/quick_libtool" "${@:2}" \
-		    <<< "${released_rules-}" && echo "$*" > built
+		    <<< "$released_rules" && echo "$*" > built
 )
 
 released_tree() { realpath -m "${RELEASED:-$BUILD/test/cluster/released}/$1"; }
@@ -110,46 +116,17 @@ upgrade_begin()
 	engines_add mixed "${tree[new]}"/.libs/*.so "${tree[old]}"/.libs/*.so
 }
 
-# Like upgrade_begin(), with the targets that upgrade_checks.bash needs.
-upgrade_checks_begin()	# N COMMIT ["FURTHER PROGRAMS"]
+# Several tests share the build of the latest release, so they must name the same targets.
+latest_begin()		# N
 {
-	upgrade_begin "$1" "$2" "corosync-cfgtool corosync-cmapctl corosync-cpgtool
+	upgrade_begin "$1" "$latest" "corosync-cfgtool corosync-cmapctl corosync-cpgtool
 	    corosync-objctl corosync-quorumtool test/cluster/counter test/cluster/cpgload
-	    test/cluster/quorumclient test/cluster/samproc ${3-}" "corosync lastword corosync-fplay
-	    corosync-keygen cfg.la cmap.la cpg.la quorum.la sam.la votequorum.la
-	    test/cluster/counter.so test/cluster/toy.la"
+	    test/cluster/quorumclient test/cluster/samproc corosync-replicatool corosync-witness
+	    test/replica/worker" "corosync lastword corosync-fplay corosync-keygen cfg.la cmap.la
+	    cpg.la quorum.la sam.la votequorum.la test/cluster/counter.so test/cluster/toy.la"
 }
 
-# The releases have no rule for their example of an engine, so make gets it from here.
-# shellcheck disable=SC2016
-released_rules='
-test/cluster/counter.so:
-	$(CC) -O1 -Iinclude -shared -fPIC -o $@ examples/engine/engine.c'
-
-# Several tests share the builds of these releases, so they must name the same targets.
-upgrade_544c6014_begin()	# N
-{
-	# This release also lacks a rule for the client of that example.
-	# shellcheck disable=SC2016
-	local released_rules=$released_rules'
-test/cluster/counter: libcorosync_client.la libcorosync_common.la
-	$(CC) -O1 -Iinclude -o $@ examples/engine/counter.c -L.libs -lcorosync_client \
-	    -lcorosync_common'
-
-	upgrade_checks_begin "$1" 544c6014
-}
-
-upgrade_8eabeb20_begin()	# N
-{
-	upgrade_checks_begin "$1" 8eabeb20 \
-	    "corosync-replicatool corosync-witness test/replica/worker"
-}
-
-upgrade_cc9ba3df_begin()	# N
-{
-	upgrade_checks_begin "$1" cc9ba3df \
-	    "corosync-replicatool corosync-witness test/replica/worker"
-}
+other() { if [ "$1" = old ]; then echo new; else echo old; fi; }
 
 # --- programs -------------------------------------------------------------------------------------
 
@@ -168,6 +145,9 @@ says() { run "${@:2}" && said "$1"; }
 # Like ok(), but a failure shows what the last program has said.  ok_soon() waits for success.
 ok_said() { ok "$@" || { sed 's/^/# /' "$work/said"; return 1; }; }
 ok_soon() { ok_said "$1" until_true 10 "${@:2}"; }
+ok_in_time() { ok_said "$1" until_true 40 "${@:2}"; }
+
+key_is() { says " = $4\$" "$1" "$2" corosync-cmapctl -g "$3"; }	# I VERSION KEY VALUE
 
 # spawn FILE I VERSION PATH ARGUMENT...: starts a program in the background, and sets `spawned` to
 # its pid.
@@ -240,119 +220,6 @@ upgrade_finish()
 	finish
 }
 
-# --- checks for all releases ----------------------------------------------------------------------
-
-tool_lists_members()	# I VERSION
-{
-	run "$1" "$2" corosync-cfgtool -s &&
-		[ "$(grep -c -E 'nodeid: *[123]:.(connected|localhost)$' "$work/said")" -eq 3 ]
-}
-
-# A client on each node sends messages of all sizes for a second.
-totals_check()		# TEXT
-{
-	local i pid=()
-	for i in 1 2 3; do
-		spawn "$work/total$i" "$i" "${client_version[i]}" test/cluster/cpgload \
-		    --events --group totals --members 3 --seconds 1 --sizes 24-1048576
-		pid+=("$spawned")
-	done
-	for i in "${pid[@]}"; do
-		until_true 30 process_gone "$i"
-	done
-	deliveries_check "$1" "$work"/total[123]
-}
-
-# Starts the released daemon on nodes 1 and 3, and the new one on node 2.
-ring_start()
-{
-	# The messages have up to 1 MiB, and half of them are small.
-	local load=(--sizes 24-1048576 --rate 50)
-	node_start 1 old new
-	node_start 2 new old
-	node_start 3 old old
-	ok "old and new daemons form one ring" until_true 20 all_members_are 3 || finish
-	totals_check "old and new clients"
-	ok "the old corosync-cfgtool shows all members at the new daemon" tool_lists_members 2 old
-	ok "the new corosync-cfgtool shows all members at an old daemon" tool_lists_members 1 new
-}
-
-# Continues ring_start().  At the end node 1 is new, node 2 is old, and node 3 is mixed.
-ring_upgrade()
-{
-	local load=(--sizes 24-1048576 --rate 50)
-	partition "1 2" "3"
-	ok "an old and a new node continue together after a partition" \
-	    until_true 10 all_members_are 2 1 2
-	ok "the other old node continues alone" until_true 10 all_members_are 1 3
-	heal
-	ok "the two rings merge after the partition" until_true 10 all_members_are 3
-	clients_well "during partition and merge"
-
-	node_stop KILL 3
-	ok "an old and a new node continue after a daemon was killed" \
-	    until_true 10 all_members_are 2 1 2
-	node_start 3 mixed new
-	ok "the upgraded node joins with released engines" until_true 10 all_members_are 3
-	node_stop KILL 1
-	ok "two new nodes continue after a daemon was killed" until_true 10 all_members_are 2 2 3
-	node_start 1 new old
-	ok "the last node joins after its upgrade" until_true 10 all_members_are 3
-	totals_check "released engines on one node"
-	node_stop KILL 2
-	node_start 2 old new
-	ok "a node joins after its return to the released version" until_true 10 all_members_are 3
-	clients_well "during kills and restarts"
-}
-
-# --- links ----------------------------------------------------------------------------------------
-
-# Node 1 is released, and the others are new.  All have the same file.
-links_start()
-{
-	local load=(--members 3 "${link_load[@]}")
-	cluster_new 3
-	node_start 1 old new
-	node_start 2 new new
-	node_start 3 new new
-	ok "old and new daemons form one ring" until_true 20 all_members_are 3 || finish
-	load_since=$(now)
-}
-
-# links_check COMMAND: the command runs in a ring with two links.
-links_check()
-{
-	local link_prefix=(10.77.0. 10.77.1.) totem_extra=$quorum_silence$'\tlink_mode: passive\n'
-	note "two links"
-	networks_make 2
-	trains_split
-	links_start
-	ok_soon "the new nodes are connected over link 1" status_is 2 1 3 connected
-	ok_said "the old node is connected over link 0" status_is 2 0 1 connected
-	ok_said "link 1 to it is not in use" path_has 2 1 1 in_use 0
-	"$@"
-	link_rule 2 0 "ip saddr 10.77.0.3 drop"
-	ok_soon "link 1 takes over between the new nodes" path_has 3 2 1 in_use 1
-	load_check "two links"
-	node_stop KILL 1 2 3
-	links_heal
-}
-
-# The released node fills its frames up to the size on which the ring has agreed.
-narrow_check()
-{
-	local i totem_extra=$quorum_silence
-	note "a path that becomes narrow"
-	links_start
-	for i in 1 2 3; do
-		link_rule "$i" 0 "meta length > 1400 drop"
-	done
-	ok_soon "a new node finds the limit" path_has 2 1 0 mtu '1(3[6-9].|400)'
-	rings_allowed=yes load_check "a narrow path"
-	node_stop KILL 1 2 3
-	links_heal
-}
-
 # --- quorum ---------------------------------------------------------------------------------------
 
 confs_write()
@@ -382,4 +249,64 @@ votes_are()
 		said "^Quorate: *$1\$" && said "^Total votes: *$2\$" &&
 			said "^Expected votes: *$3\$" || return 1
 	done
+}
+
+expected_set()		# I VOTES
+{
+	ok_said "corosync-quorumtool on node $1 expects $2 votes" \
+	    run "$1" "${client_version[$1]}" corosync-quorumtool -e "$2"
+}
+
+# votes_set I VERSION NODE VOTES
+votes_set()
+{
+	ok_said "the $2 corosync-quorumtool on node $1 sets the votes of node $3 to $4" \
+	    run "$1" "$2" corosync-quorumtool -v "$4" -n "$3"
+}
+
+# --- events about quorum --------------------------------------------------------------------------
+
+# Each node has a program that follows libquorum and libcpg.  It ends when a message of a new ring
+# comes before the quorum event of that ring.
+watcher=()
+watched_start()		# I VERSION_OF_DAEMON
+{
+	node_start "$1" "$2" "$(other "$2")"
+	spawn "$work/n$1/events" "$1" "$(other "$2")" test/cluster/quorumclient watch
+	watcher[$1]=$spawned
+}
+
+# told_last 0|1 COUNT I...: the last events on these nodes have this quorum and so many members.
+told_last()
+{
+	local i
+	for i in "${@:3}"; do
+		awk -v wanted="$1 $2" '
+			$2 == "nodes" { ring = $3; count = gsub(/ [0-9]+/, "") - 1 }
+			$2 == "quorum" && $3 == ring { told = $4 " " count }
+			END { exit told != wanted }' "$work/n$i/events" || return 1
+	done
+}
+
+# quorum_kept T0 I...: the programs on these nodes run, and got no event about lost quorum since T0.
+quorum_kept()
+{
+	local i
+	for i in "${@:2}"; do
+		! process_gone "${watcher[i]}" && awk -v t0="$1" '
+			$2 == "quorum" && $4 == 0 && $1 + 0 >= t0 + 0 { exit 1 }
+			' "$work/n$i/events" && continue
+		tail "$work/n$i/events" | sed "s/^/# n$i: /"
+		return 1
+	done
+}
+
+# nodes_start VERSION...: starts the nodes from 1 on, each with programs of the other version.
+nodes_start()
+{
+	local i
+	for ((i = 1; i <= $#; i++)); do
+		watched_start "$i" "${!i}"
+	done
+	ok_soon "$* nodes have quorum" told_last 1 $# $(seq $#) || finish
 }
