@@ -42,6 +42,7 @@ fail(struct parser *p, const char *format, ...)
 static int
 name_check(struct parser *p, const char *name, const char *what)
 {
+	const char *invalid = config_text_invalid(name);
 	size_t len = strlen(name);
 
 	if (len == 0)
@@ -49,6 +50,9 @@ name_check(struct parser *p, const char *name, const char *what)
 	if (len > CONFIG_NAME_MAX)
 		return fail(p, "the name of this %s is longer than %u characters", what,
 		    CONFIG_NAME_MAX);
+	if (invalid != NULL)
+		return fail(p, "the name of this %s has the byte 0x%02X, which is not UTF-8; "
+		    "delete it", what, (unsigned char) *invalid);
 	for (size_t i = 0; i < len; i++) {
 		if (name[i] <= ' ' || name[i] > '~')
 			return fail(p, "'%.64s' cannot be the name of a %s; allowed: ASCII "
@@ -304,17 +308,19 @@ config_parse(const char *bytes, size_t len, config_event_fn on_event, void *host
 {
 	struct parser p = { .on_event = on_event, .host = host, .error = ret_error };
 	char line[CONFIG_LINE_MAX + 1];
-	struct config_text text;
+	struct config_text text = { .at = bytes, .end = bytes + len };
 	int r;
 
 	cs_assert(on_event != NULL && ret_error != NULL);
-	config_text_init(&text, bytes, len);
+	if (config_text_lacks_line_feeds(bytes, len))
+		return fail(&p, "the lines end with CR only; save the file with LF or CR LF");
 	while ((r = config_text_line(&text, line)) != 0) {
 		p.line++;
 		if (r == -E2BIG)
 			return fail(&p, "the line is longer than %u characters", CONFIG_LINE_MAX);
 		if (r < 0)
-			return fail(&p, "this is no text file: it has a zero byte");
+			return fail(&p, "the line has a zero byte; if the file is UTF-16, save it "
+			    "as UTF-8");
 		r = line_parse(&p, line);
 		if (r != 0)
 			return r;

@@ -5,11 +5,12 @@
 #include <stdint.h>
 #include <string.h>
 
+#include <corosync/util/utf8.h>
+
 #include "exec/base/assert.h"
 #include "exec/config/text.h"
 
-#define CHARACTER_BYTES_MAX	4u	/* in UTF-8 */
-#define REPLACEMENT		0xfffdu	/* for half of a surrogate pair */
+#define SUBSTITUTE	'\x1a'		/* the control character that replaces a zero byte */
 
 /* The first blanks are one character each in ASCII; the others are shown by their code point. */
 static const char *const blanks[] = {
@@ -23,7 +24,7 @@ static const char *const blanks[] = {
 	"\xe2\x81\xa0",		/* U+2060 word joiner */
 	"\xe3\x80\x80",		/* U+3000 ideographic space */
 	"\xef\xbb\xbf",		/* U+FEFF byte order mark */
-	"\xa0",			/* the no-break space of Latin-1 */
+	"\xa0",			/* no UTF-8, but Corosync 3 takes this byte for a blank */
 };
 
 static const char *const quotes[] = {
@@ -31,93 +32,62 @@ static const char *const quotes[] = {
 	"\xe2\x80\x98", "\xe2\x80\x99", "\xe2\x80\x9a", "\xe2\x80\x9b",	/* U+2018 to U+201B */
 	"\xe2\x80\x9c", "\xe2\x80\x9d", "\xe2\x80\x9e", "\xe2\x80\x9f",	/* U+201C to U+201F */
 	"\xc2\xab", "\xc2\xbb",		/* U+00AB, U+00BB */
-	"\x91", "\x92", "\x93", "\x94",	/* those of Windows-1252 */
 };
 
-void
-config_text_init(struct config_text *text, const char *bytes, size_t len)
+static bool
+is_line_end(char c)
 {
-	const unsigned char *at = (const unsigned char *) bytes;
-
-	*text = (struct config_text) { .at = at, .end = at + len, .encoding = CONFIG_UTF_8 };
-	/* Without its mark, UTF-16 shows by the zero half of the first character. */
-	if (len >= 2 && ((at[0] == 0xff && at[1] == 0xfe) || (at[0] != 0 && at[1] == 0)))
-		text->encoding = CONFIG_UTF_16_LITTLE;
-	else if (len >= 2 && ((at[0] == 0xfe && at[1] == 0xff) || (at[0] == 0 && at[1] != 0)))
-		text->encoding = CONFIG_UTF_16_BIG;
-	if (text->encoding != CONFIG_UTF_8 && at[0] >= 0xfe)
-		text->at += 2;
-	text->return_ends = len > 0 && memchr(bytes, '\n', len) == NULL;
+	return c == '\r' || c == '\n';
 }
 
-static uint32_t
-utf_16_unit(struct config_text *text)
+bool
+config_text_lacks_line_feeds(const char *bytes, size_t len)
 {
-	const unsigned char *at = text->at;
-
-	if (text->end - at < 2) {
-		text->at = text->end;
-		return REPLACEMENT;
-	}
-	text->at += 2;
-	return text->encoding == CONFIG_UTF_16_LITTLE ? at[0] | (uint32_t) at[1] << 8
-	    : at[1] | (uint32_t) at[0] << 8;
+	while (len > 0 && is_line_end(bytes[len - 1]))
+		len--;
+	return len > 0 && memchr(bytes, '\n', len) == NULL && memchr(bytes, '\r', len) != NULL;
 }
 
 static bool
-is_surrogate(uint32_t unit, uint32_t first)
+has_comment(const char *line)
 {
-	return (unit & 0xfc00) == first;
-}
-
-/* The next character of UTF-16, as UTF-8; returns how many bytes that are. */
-static size_t
-utf_16_character(struct config_text *text, char to[CHARACTER_BYTES_MAX])
-{
-	static const uint8_t lead[] = { [1] = 0, [2] = 0xc0, [3] = 0xe0, [4] = 0xf0 };
-	uint32_t code = utf_16_unit(text), low;
-	size_t count;
-
-	if (is_surrogate(code, 0xd800) && text->at < text->end) {
-		low = utf_16_unit(text);
-		code = is_surrogate(low, 0xdc00)
-		    ? 0x10000 + ((code & 0x3ff) << 10 | (low & 0x3ff)) : REPLACEMENT;
-	} else if (is_surrogate(code, 0xd800) || is_surrogate(code, 0xdc00)) {
-		code = REPLACEMENT;
-	}
-	count = code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-	for (size_t i = count - 1; i > 0; i--, code >>= 6)
-		to[i] = (char) (0x80 | (code & 0x3f));
-	to[0] = (char) (lead[count] | code);
-	return count;
+	for (size_t blank_len; (blank_len = config_blank_len(line)) > 0;)
+		line += blank_len;
+	return line[0] == '#' || strstr(line, " #") != NULL || strstr(line, "\t#") != NULL;
 }
 
 int
 config_text_line(struct config_text *text, char line[CONFIG_LINE_MAX + 1])
 {
-	char end = text->return_ends ? '\r' : '\n', character[CHARACTER_BYTES_MAX];
-	size_t len = 0, count;
+	size_t len = 0;
 
 	if (text->at >= text->end)
 		return 0;
 	while (text->at < text->end) {
-		if (text->encoding == CONFIG_UTF_8) {
-			character[0] = (char) *text->at++;
-			count = 1;
-		} else {
-			count = utf_16_character(text, character);
-		}
-		if (character[0] == end)
+		const char c = *text->at++;
+
+		if (c == '\n')
 			break;
-		if (character[0] == '\0')
-			return -EBADMSG;
-		if (len + count > CONFIG_LINE_MAX)
+		if (len == CONFIG_LINE_MAX)
 			return -E2BIG;
-		memcpy(line + len, character, count);
-		len += count;
+		line[len] = c;
+		if (c == '\0' && !has_comment(line))
+			return -EBADMSG;
+		line[len++] = c == '\0' ? SUBSTITUTE : c;
 	}
 	line[len] = '\0';
 	return 1;
+}
+
+const char *
+config_text_invalid(const char *text)
+{
+	for (size_t len = strlen(text), size; len > 0; text += size, len -= size) {
+		size = utf8_size((const uint8_t *) text, len);
+		if (size == 0)
+			return text;
+	}
+	return NULL;
 }
 
 size_t
@@ -132,17 +102,26 @@ config_blank_len(const char *text)
 	return 0;
 }
 
-/* The length of the one of `marks` that the `len` bytes of `text` end with, or 0.  A single byte
- * above ASCII may also be the end of a letter in UTF-8. */
+/* Whether the byte at `index` continues a valid character. */
+static bool
+is_inside_character(const char *text, size_t index)
+{
+	for (size_t before = 1; before <= 3 && before <= index; before++) {
+		if (utf8_size((const uint8_t *) text + index - before, before + 1) == before + 1)
+			return true;
+	}
+	return false;
+}
+
+/* The length of the one of `marks` that the `len` bytes of `text` end with, or 0. */
 static size_t
 end_len(const char *text, size_t len, const char *const *marks, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {
 		size_t mark_len = strlen(marks[i]);
-		bool single = mark_len == 1 && (marks[i][0] & 0x80) != 0;
 
 		if (mark_len <= len && memcmp(text + len - mark_len, marks[i], mark_len) == 0
-		    && !(single && len > 1 && (text[len - 2] & 0x80) != 0))
+		    && !is_inside_character(text, len - mark_len))
 			return mark_len;
 	}
 	return 0;

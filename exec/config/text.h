@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The text of a configuration file as editors and people write it: its encoding, its line ends, its
- * blanks and its quotes.  Pure.
+ * The text of a configuration file as editors and people write it: its lines, its blanks and its
+ * quotes.  The bytes pass through unchanged, and are expected to be UTF-8.  Pure.
  */
 #ifndef CONFIG_TEXT_H
 #define CONFIG_TEXT_H
@@ -11,19 +11,19 @@
 
 #define CONFIG_LINE_MAX		4608u	/* a key of the ring may have 4096 characters */
 
-enum config_encoding { CONFIG_UTF_8, CONFIG_UTF_16_LITTLE, CONFIG_UTF_16_BIG };
-
 /* The lines that are still to be read. */
 struct config_text {
-	const unsigned char *at, *end;
-	enum config_encoding encoding;
-	bool return_ends;	/* each line ends with a carriage return and nothing else */
+	const char *at, *end;
 };
 
-void config_text_init(struct config_text *text, const char *bytes, size_t len);
-/* Puts the next line into `line`, as UTF-8 and without its end.  1; 0: there is none; -E2BIG: it is
- * too long; -EBADMSG: it has a zero byte, so this is no text. */
+/* Whether only carriage returns separate the lines.  The text would be read as a single line, and
+ * its first comment would hide all that follows. */
+bool config_text_lacks_line_feeds(const char *bytes, size_t len);
+/* Puts the next line into `line`, without its line feed.  1; 0: there is none; -E2BIG: it is too
+ * long; -EBADMSG: it has a zero byte outside of a comment, as each file in UTF-16 has. */
 int config_text_line(struct config_text *text, char line[CONFIG_LINE_MAX + 1]);
+/* The first byte that is not valid UTF-8, or NULL. */
+const char *config_text_invalid(const char *text);
 
 /* The length of the blank that `text` begins with; 0: it begins with something else.  Non-breaking
  * blanks and those without a width count too: nobody can see them. */

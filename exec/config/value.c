@@ -421,6 +421,18 @@ used_set(const struct target *t, struct config *config, void *base)
 	}
 }
 
+/* Such a byte is often a quote or a letter of another encoding.  Corosync 3 accepts it in text. */
+static void
+encoding_check(const struct target *t)
+{
+	const char *invalid = config_text_invalid(t->value);
+
+	if (invalid != NULL)
+		config_report(t->reports, CONFIG_WARNING, t->file, t->event->line, "%s.%s: the "
+		    "byte 0x%02X is not UTF-8, and is read as part of the value; save the file as "
+		    "UTF-8", t->event->section, t->event->key, (unsigned char) *invalid);
+}
+
 void
 config_value_set(struct config *config, const struct config_key *key, void *base,
     const struct config_event *event, const char *file, struct config_reports *reports)
@@ -435,6 +447,7 @@ config_value_set(struct config *config, const struct config_key *key, void *base
 		value = config_value_plain(config, key->type, event, plain);
 		unit_cut(config, &t, value);
 		t.value = value;
+		encoding_check(&t);
 		used_set(&t, config, base);
 		return;
 	case CONFIG_IGNORED:
@@ -442,8 +455,9 @@ config_value_set(struct config *config, const struct config_key *key, void *base
 		    event->section, event->key, key->what);
 		return;
 	case CONFIG_SEALING:
-		config_sealing_set(config, key, event,
-		    config_value_plain(noting, CONFIG_WORD, event, plain), file, reports);
+		t.value = config_value_plain(noting, CONFIG_WORD, event, plain);
+		encoding_check(&t);
+		config_sealing_set(config, key, event, t.value, file, reports);
 		return;
 	case CONFIG_SILENT:
 		config_number_check(key->section, key->key, event, file, reports);

@@ -69,9 +69,9 @@ check "empty ids: the id is made from the address" \
 
 # --- line ends
 number=0
-for end in '\r' '\r\n' '\n'; do
+for end in '\r\n' '\n'; do
 	number=$((number + 1))
-	printf '%b' "# keys${end}c.a u8 $number$end${end}c.b str x $number$end" > "$dir/load"
+	printf '%b' "# \0377\0\rc.a u8 9${end}c.a u8 $number$end${end}c.b str x $number$end" > "$dir/load"
 	check "cmapctl -p with $end" run 0 corosync-cmapctl -p "$dir/load"
 	check "cmapctl -p with $end: first key" is c.a "(u8) = $number"
 	check "cmapctl -p with $end: second key" is c.b "(str) = x $number"
@@ -81,9 +81,15 @@ for end in '\r' '\r\n' '\n'; do
 	check "objctl -p with $end: second key" is o.b "(str) = x $number"
 done
 printf '\377\376#\0\n\0c\0' > "$dir/wide"
+printf '#\0\n\0c\0' > "$dir/wide-no-mark"
+printf '# keys\rc.a u8 1\r' > "$dir/returns"
+printf 'c.a str x\rc.b str y\n' > "$dir/return"
 head -c 70000 /dev/zero | tr '\0' x > "$dir/long"
 for tool in corosync-cmapctl corosync-objctl; do
 	check "$tool -p with UTF-16" fails "Couldn't read .*UTF-16" $tool -p "$dir/wide"
+	check "$tool -p with UTF-16, no mark" fails "Couldn't read .*UTF-16" $tool -p "$dir/wide-no-mark"
+	check "$tool -p with CR after a comment" fails "Couldn't read .*CR only" $tool -p "$dir/returns"
+	check "$tool -p with CR after a value" fails "Couldn't read .*CR only" $tool -p "$dir/return"
 	check "$tool -p with an endless line" fails "Couldn't read .*too long" $tool -p "$dir/long"
 	check "$tool -p with a directory" fails "Couldn't read " $tool -p "$dir"
 done

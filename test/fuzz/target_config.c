@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Fuzzes the configuration: reads a text, checks it and derives the final values.  Each report must
- * be a single line that ends.  An ASCII text must give the same reports when it is saved as UTF-16.
+ * be a single line that ends.  An ASCII text must be refused when it is saved as UTF-16.
  * The keys of a valid text are compared with another configuration, as `corosync -t` does with the
  * copy of a running daemon.  The text is also reloaded by a daemon that runs with the other one,
  * and the reverse.
@@ -173,13 +173,13 @@ is_ascii(const char *text, size_t len)
 		if (text[i] <= 0)
 			return false;
 	}
-	return len > 0 && len <= WIDE_TEXT_MAX;
+	/* A single line may be a comment, which can have zero bytes. */
+	return len > 0 && memchr(text, '\n', len) != NULL && len <= WIDE_TEXT_MAX;
 }
 
 static void
 wide_check(const char *text, size_t len, struct config_reports *reports)
 {
-	size_t count = reports->count, error_count = reports->error_count;
 	char *wide = malloc(len * 2);
 
 	FUZZ_REQUIRE(wide != NULL);
@@ -188,7 +188,7 @@ wide_check(const char *text, size_t len, struct config_reports *reports)
 		wide[i * 2 + 1] = '\0';
 	}
 	read_text(wide, len * 2, reports);
-	FUZZ_REQUIRE(reports->count == count && reports->error_count == error_count);
+	FUZZ_REQUIRE(reports->error_count > 0);
 	free(wide);
 }
 
@@ -213,13 +213,13 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		FUZZ_REQUIRE(config_items(&fuzzed.config, text, len, item_compare, NULL) == 0);
 		reloads_check(text, len);
 	}
-	if (is_ascii(text, len))
-		wide_check(text, len, &reports);
 	if (reports.error_count == 0) {
 		config_check_votes(&fuzzed.config, "fuzz.conf", text, len, &reports);
 		(void) config_link_fault_new(&other.config, &fuzzed.config, &reports);
 		reports_check(&reports);
 	}
+	if (is_ascii(text, len))
+		wide_check(text, len, &reports);
 	free(text);
 	return 0;
 }

@@ -137,7 +137,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	shown_len = (size_t) ftell(memory);
 	json_text(data, len);
 	json_len = (size_t) ftell(memory) - shown_len;
-	FUZZ_REQUIRE(lines_read(file, "", line_check, NULL) == (memchr(data, 0, len) == NULL));
+	if (lines_read(file, "", line_check, NULL))
+		FUZZ_REQUIRE(memchr(data, 0, len) == NULL || memchr(data, '#', len) != NULL);
+	else
+		FUZZ_REQUIRE(memchr(data, 0, len) != NULL || memchr(data, '\r', len) != NULL);
 	stdout = real_out;
 	stderr = real_err;
 	FUZZ_REQUIRE(fclose(file) == 0 && fflush(memory) == 0);

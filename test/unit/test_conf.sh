@@ -63,7 +63,8 @@ saved() {	# NAME: the file is on standard input
 	expect "$dir/$1" "$sample"
 }
 sed 's/$/\r/' "$sample" | saved returns
-tr '\n' '\r' <"$sample" | saved returns-only
+{ printf '# \377\223\0\r}\n'; cat "$sample"; } | saved bytes-in-comment
+LC_ALL=C sed 's/^/\o240/; s/$/\o240\o240/' "$sample" | saved byte-a0
 { printf '\357\273\277'; cat "$sample"; } | saved mark
 printf '%s' "$(cat "$sample")" | saved no-last-end
 tr '\t' ' ' <"$sample" | sed 's/^ */\o302\o240 /' | saved non-breaking
@@ -71,10 +72,28 @@ sed 's/^\t*//; s/$/\t /' "$sample" | saved blanks-behind
 sed 's/: \([0-9].*[0-9]\)$/: \o342\o200\o234\1\o342\o200\o235/; s/^# reports 0/# reports 1/' \
 	"$sample" >"$dir/quotes"
 expect "$dir/quotes" "$dir/quotes"
+
+# refused NAME WORDS: the daemon must refuse that file with these words.
+refused() {
+	run "$dir/$1"
+	check "$1: status $status, expected 8" test "$status" = 8
+	check "$1: missing message: $2" grep -aq -e "$2" "$dir/out"
+}
+tr '\n' '\r' <"$sample" >"$dir/returns-only"
+refused returns-only "end with CR only"
+echo >>"$dir/returns-only"
+refused returns-only "end with CR only"
+LC_ALL=C sed 's/version: 2/version: \o2232\o224/' "$sample" >"$dir/windows-quotes"
+refused windows-quotes "totem.version: the byte 0x93 is not UTF-8"
+LC_ALL=C sed 's/version:/ver\o240sion:/' "$sample" >"$dir/byte-in-name"
+refused byte-in-name "the byte 0xA0, which is not UTF-8"
 if case_needs iconv "files in UTF-16"; then
-	{ printf '\357\273\277'; cat "$sample"; } | iconv -f UTF-8 -t UTF-16LE | saved utf-16-little
-	{ printf '\357\273\277'; cat "$sample"; } | iconv -f UTF-8 -t UTF-16BE | saved utf-16-big
-	iconv -f UTF-8 -t UTF-16LE "$sample" | saved utf-16-no-mark
+	for order in LE BE; do
+		{ printf '\357\273\277'; cat "$sample"; } | iconv -f UTF-8 -t UTF-16$order >"$dir/mark-$order"
+		refused mark-$order "UTF-16, save it as UTF-8"
+		iconv -f UTF-8 -t UTF-16$order "$sample" >"$dir/no-mark-$order"
+		refused no-mark-$order "UTF-16, save it as UTF-8"
+	done
 fi
 
 # Text of the file must not control the terminal.

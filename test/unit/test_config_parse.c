@@ -63,7 +63,6 @@ START_TEST(syntax_habits)
 		"a\302\240{\n\302\240k\302\240: 1\302\240\nb {\nl: 2\n}\n}\n",
 		"a {\nk: 1\nb {\nl: 2 }\n}\n",
 		"a {\nk: 1\nb {\nl: 2 } }\n",
-		"a {\rk: 1\rb {\rl: 2\r}\r}\r",
 	};
 	struct config_syntax_error error;
 	struct seen seen;
@@ -107,6 +106,7 @@ START_TEST(syntax_errors_name_the_line)
 		{ "a {\n}\nb\n", "neither", 3 },
 		{ "{\n}\n", "has no name", 1 },
 		{ "a {\n}\n: 3\n", "has no name", 3 },
+		{ "# why\ra {\r}\r", "end with CR only", 0 },
 		{ "a b {\n}\n", "without blanks", 1 },
 		{ "a {\nk\303\266y: 1\n}\n", "ASCII characters", 2 },
 		{ TIMES_8(TIMES_8("a{a{\n")) "a{\n", "are nested deeper", 65 },

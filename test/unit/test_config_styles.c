@@ -174,7 +174,7 @@ write_styled(struct writer *w)
 static size_t
 save(struct writer *w, char to[TEXT_BYTES * 2])
 {
-	const char *end = ONE_OF(w, "\n", "\n", "\r\n", "\r");
+	const char *end = ONE_OF(w, "\n", "\n", "\r\n");
 	size_t len = 0;
 
 	for (const char *c = w->text; *c != '\0'; c++) {
@@ -185,28 +185,6 @@ save(struct writer *w, char to[TEXT_BYTES * 2])
 		len += part_len;
 	}
 	return len;
-}
-
-/* Converts the text to UTF-16.  It has no characters outside the basic plane. */
-static size_t
-widen(const char *from, size_t len, bool big, char *to)
-{
-	const unsigned char *c = (const unsigned char *) from, *end = c + len;
-	size_t count = 0;
-
-	while (c < end) {
-		unsigned int code = *c++;
-
-		if (code >= 0xe0) {
-			code = (code & 0xf) << 12 | (c[0] & 0x3fu) << 6 | (c[1] & 0x3fu);
-			c += 2;
-		} else if (code >= 0xc0) {
-			code = (code & 0x1f) << 6 | (*c++ & 0x3fu);
-		}
-		to[count++] = (char) (big ? code >> 8 : code & 0xff);
-		to[count++] = (char) (big ? code & 0xff : code >> 8);
-	}
-	return count;
 }
 
 static void
@@ -275,7 +253,7 @@ write_plain(char *to, size_t size)
 START_TEST(styles_mean_the_same)
 {
 	static struct writer w;
-	static char saved[TEXT_BYTES * 2], wide[TEXT_BYTES * 4], plain[TEXT_BYTES];
+	static char saved[TEXT_BYTES * 2], plain[TEXT_BYTES];
 	static char expected[65536], seen[65536];
 	size_t len;
 
@@ -287,10 +265,6 @@ START_TEST(styles_mean_the_same)
 	len = save(&w, saved);
 	read_text(saved, len, seen, sizeof seen);
 	ck_assert_msg(strcmp(seen, expected) == 0, "seed %d is read as\n%s\n%s", _i, seen, w.text);
-	len = widen(saved, len, _i % 2 == 0, wide);
-	read_text(wide, len, seen, sizeof seen);
-	ck_assert_msg(strcmp(seen, expected) == 0, "seed %d in UTF-16 is read as\n%s\n%s", _i,
-	    seen, w.text);
 }
 END_TEST
 

@@ -4,6 +4,7 @@
  * Tests which values the daemon gets from a configuration file as people write it.  The files in
  * conf/ and test_conf.sh test the messages about it.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -53,10 +54,11 @@ START_TEST(blanks_and_quotes)
 	static const struct { const char *text, *trimmed; } blank[] = {
 		{ " \t x y\302\240 \r", "x y" }, { "\342\200\213x\343\200\200", "x" },
 		{ "\240x\240", "x" }, { "\303\240", "\303\240" }, { "", "" }, { " \302\240", "" },
+		{ "x\240\240", "x" }, { "\303\240\240", "\303\240" },
 	};
 	static const struct { const char *text, *inner; } quoted[] = {
 		{ "\"a b\"", "a b" }, { "'a'", "a" }, { "\342\200\234 a\342\200\235", "a" },
-		{ "\302\253\302\240a\302\240\302\273", "a" }, { "\223a\224", "a" }, { "\"\"", "" },
+		{ "\302\253\302\240a\302\240\302\273", "a" }, { "\223a\224", NULL }, { "\"\"", "" },
 		{ "\"", NULL }, { "\"a", NULL }, { "say \"a\"", NULL }, { "", NULL },
 	};
 	char text[64];
@@ -79,25 +81,18 @@ END_TEST
 
 START_TEST(encodings)
 {
-	/* Each text is "a" U+00E9 U+1F600, a line end and "b". */
-	static const struct { const char *bytes; size_t len; } saved[] = {
-		{ "\377\376a\0\351\0\75\330\0\336\n\0b\0", 14 },
-		{ "\376\377\0a\0\351\330\75\336\0\0\n\0b", 14 },
-		{ "a\0\351\0\75\330\0\336\n\0b\0", 12 },
-		{ "a\303\251\360\237\230\200\nb", 9 },
-		{ "a\303\251\360\237\230\200\rb", 9 },
-	};
+	static const char bytes[] = "a\303\251\374\r\n # \0\nb\0";
+	struct config_text text = { .at = bytes, .end = bytes + sizeof bytes - 1 };
 	char line[CONFIG_LINE_MAX + 1];
-	struct config_text text;
 
-	for (size_t i = 0; i < sizeof saved / sizeof saved[0]; i++) {
-		config_text_init(&text, saved[i].bytes, saved[i].len);
-		ck_assert_int_eq(config_text_line(&text, line), 1);
-		ck_assert_str_eq(line, "a\303\251\360\237\230\200");
-		ck_assert_int_eq(config_text_line(&text, line), 1);
-		ck_assert_str_eq(line, "b");
-		ck_assert_int_eq(config_text_line(&text, line), 0);
-	}
+	ck_assert_int_eq(config_text_line(&text, line), 1);
+	ck_assert_str_eq(line, "a\303\251\374\r");
+	ck_assert_ptr_eq(config_text_invalid(line), line + 3);
+	ck_assert_int_eq(config_text_line(&text, line), 1);
+	ck_assert_int_eq(config_text_line(&text, line), -EBADMSG);
+	ck_assert(config_text_lacks_line_feeds("a\rb\r\n", 5));
+	ck_assert(!config_text_lacks_line_feeds("a\r\n", 3));
+	ck_assert(!config_text_lacks_line_feeds("#\ra\nb", 5));
 }
 END_TEST
 

@@ -84,7 +84,7 @@ rm "$dir/state/flight.0.record"
 "$fplay" --export > "$dir/export"
 play "$dir/export"
 check "an export is read like its records" has 'found \[6300\]'
-for form in 'system { run_dir: @ }' 'system {\nrun_dir: "@"\n}' 'System\r{\rRun_Dir : @\r}\r' \
+for form in 'system { run_dir: @ }' 'system {\nrun_dir: "@"\n}' 'System\r\n{\r\nRun_Dir : @\r\n}' \
     'system: { run_dir: /none; run_dir: @; };' 'system { run_dir: .@ }' \
     'system {\nrun_dir: @\n}\nother {\nrun_dir: /none\n}'; do
 	printf '%b' "$form" | sed "s,@,$dir/run," > "$dir/corosync.conf"
