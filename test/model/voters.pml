@@ -13,7 +13,7 @@
  * that they have never heard of.  Time and leases are left to the simulator.
  *
  *	-DNODES=n -DVERSIONS=n -DEVENTS=n	the bounds
- *	-DRELEASED				the rule of commit 544c6014, which fails
+ *	-DFAULTY				plants bugs in the rule, which the search must find
  */
 #ifndef NODES
 #define NODES 4
@@ -116,7 +116,7 @@ inline ring_survey(ring)
 	}
 }
 
-#ifdef RELEASED
+#ifdef FAULTY
 inline ring_ask(ring)
 {
 	ring_survey(ring);
@@ -202,7 +202,7 @@ inline forget(n)
 inline restart(n)
 {
 	if
-#ifdef RELEASED
+#ifdef FAULTY
 	:: epoch[n] == 0 && ballot[n] == 0 || file[n] != version[n] ->
 		yes = remembers;
 		forget(n);

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Searches the model of quorum for two sides.  It must find them with the rule of commit 544c6014,
-# and must not with today's.  MODEL_BOUNDS has the numbers of nodes, versions of the file and
+# Searches the model of quorum for two sides.  It must find them with a deliberately faulty rule,
+# and must not with the real one.  MODEL_BOUNDS has the numbers of nodes, versions of the file and
 # events.
 set -u
 model=$(cd "$(dirname "$0")" && pwd)/voters.pml
@@ -26,6 +26,6 @@ search()
 	exit 1
 }
 
-search 1 4 2 3 -DRELEASED
+search 1 4 2 3 -DFAULTY
 # shellcheck disable=SC2086
 search 0 ${MODEL_BOUNDS:-4 2 3}
