@@ -148,7 +148,6 @@ struct cpg_node {
 	bool was_active;
 	enum cs_patience patience;
 	bool was_patient;		/* since progress.c has last looked */
-	bool is_released;		/* its engines are those of SIM_RELEASED */
 	bool has_met;			/* two_node: it has been in a ring with the other node */
 	uint32_t file_on_disk, file_read, file_used;	/* numbers of files */
 	uint64_t formed_ns;		/* when it installed its ring */
@@ -457,7 +456,7 @@ enum cpg_count {
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
 	CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
 	CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN, CPG_COUNT_BYPASSES,
-	CPG_COUNT_HALVES, CPG_COUNT_MISHAPS, CPG_COUNT_LATE_WRITES, CPG_COUNT_RELEASED,
+	CPG_COUNT_HALVES, CPG_COUNT_MISHAPS, CPG_COUNT_LATE_WRITES,
 	CPG_COUNT_PATIENCE, CPG_COUNT_PATIENT_SIDES,
 	CPG_COUNT_COUNT
 };

@@ -413,8 +413,7 @@ event_begin(struct sim *sim, uint64_t kind)
 		events[kind](sim);
 }
 
-/* The storage becomes slow for some nodes, the daemons get time to notice that, and a half ends.
- * The last release does not measure its storage. */
+/* The storage becomes slow for some nodes, the daemons get time to notice that, and a half ends. */
 static void
 forecast_try(struct sim *sim)
 {
@@ -423,8 +422,7 @@ forecast_try(struct sim *sim)
 	const uint32_t slow = dice_ppm(prng, 500000) ? all : (uint32_t) dice(prng, 0, all);
 	uint32_t half = 0;
 
-	if (getenv("SIM_MIXED") == NULL && getenv("SIM_RELEASED") == NULL)
-		later(sim, 0, ACT_DAY_SLOW_WITNESS, slow, (uint32_t) dice_scaled(prng, 100, 1500));
+	later(sim, 0, ACT_DAY_SLOW_WITNESS, slow, (uint32_t) dice_scaled(prng, 100, 1500));
 	play_for(sim, dice(prng, 14 * SEC_NS, 20 * SEC_NS));
 	while (2 * (uint32_t) __builtin_popcount(half) < sim->node_count)
 		half |= 1u << prng_below(prng, sim->node_count);

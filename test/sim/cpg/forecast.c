@@ -14,7 +14,6 @@
 
 #include "exec/store/store.h"
 #include "test/sim/cpg/everyday.h"
-#include "test/sim/mixed/mixed.h"
 
 #define KEY(name)	"runtime.votequorum.witness." name
 #define NOTICE_NS	(14 * SEC_NS)	/* the time between two reads, and witness_timeout */
@@ -66,14 +65,6 @@ promises_end(const struct day *day, uint32_t hosts)
 		day->forecast->is_promised[half] &= (half & hosts) == 0;
 }
 
-/* An earlier release promises more than it keeps. */
-static bool
-is_judged(struct sim *sim, uint32_t host)
-{
-	return !mixed_is_released(sim->host[host].totem)
-	    || !EXCUSED("forecast: a released engine answers");
-}
-
 /* Returns whether a node of the half says "Each half", or "Only a half with" one of its nodes. */
 static bool
 half_gets_yes(struct sim *sim, uint32_t half)
@@ -86,8 +77,7 @@ half_gets_yes(struct sim *sim, uint32_t half)
 
 		if (!seen->quorate || (half & ~seen->members) != 0 || seen->members == half)
 			return false;
-		if (is_judged(sim, i))
-			is_yes |= protects(sim, i) || (able_of(sim, i) & half) != 0;
+		is_yes |= protects(sim, i) || (able_of(sim, i) & half) != 0;
 	}
 	return is_yes;
 }
@@ -213,7 +203,7 @@ forecast_look(struct sim *sim)
 		return;
 	faults_look(sim);
 	EACH_HOST(i, day->all) {
-		if (sim->host[i].totem != NULL && is_judged(sim, i))
+		if (sim->host[i].totem != NULL)
 			answer_check(sim, i);
 		else
 			day->forecast->true_ns[i] = sim->now_ns;

@@ -318,27 +318,14 @@ cpg_engines_directory(void)
 	return directory != NULL ? directory : CPG_ENGINES_DIR;
 }
 
-/* SIM_RELEASED names the engines of a release, which a third of the daemons then have. */
-static const char *
-node_engines_choose(struct cpg_node *node)
-{
-	const char *released = getenv("SIM_RELEASED");
-
-	if (mixed_is_released(node->host->totem))
-		return mixed_directory();
-	node->is_released = released != NULL
-	    && trace_mix(node->sim->now_ns, node->host->node_id) % 3 == 0;
-	node->sim->result.app[CPG_COUNT_RELEASED] += node->is_released;
-	return node->is_released ? released : cpg_engines_directory();
-}
-
 static void
 node_start(struct sim *sim, struct host *host)
 {
 	struct cpg_node *node = cpg_node_of(sim, host->index);
 	struct engines_config config = {
 		.totem = host->totem, .config = node->config, .store = kv_new(0),
-		.directory = node_engines_choose(node),
+		.directory = mixed_is_released(host->totem) ? mixed_directory()
+		    : cpg_engines_directory(),
 		.instance = "", .log = node_log, .command = patience_command,
 		.config_read = files_read, .config_use = files_use, .config_common = files_common,
 		.wake = node_quiet, .turned = node_quiet, .ready = node_quiet, .host = node,

@@ -12,7 +12,6 @@
 #include "exec/services/engines_internal.h"
 #include "test/sim/cpg/everyday.h"
 #include "test/sim/cpg/refusal_tap.h"
-#include "test/sim/mixed/mixed.h"
 
 #define WEIGHT_QUORATE	0x8000u
 #define REFUSAL_NS	(2500 * MS_NS)	/* No refusal lasts so long. */
@@ -144,7 +143,7 @@ static bool
 lists_excuse(struct sim *sim, uint32_t host, uint32_t reach)
 {
 	const struct day_file *own = file_of(sim, host);
-	bool has_old_list = false, has_release = false;
+	bool has_old_list = false;
 
 	if ((reach & ~own->listed) != 0)
 		return EXCUSED("progress: the list of a node lacks a running node");
@@ -154,12 +153,9 @@ lists_excuse(struct sim *sim, uint32_t host, uint32_t reach)
 		if (divides(sim, i, reach))
 			return EXCUSED("progress: the list of a member lacks a running node");
 		has_old_list |= other->version > own->version && other->listed != own->listed;
-		has_release |= mixed_is_released(sim->host[i].totem);
 	}
 	if (has_old_list && !day_of(sim)->node[host].seen.had_company)
 		return EXCUSED("progress: a node starts with an older list");
-	if (has_old_list && has_release)
-		return EXCUSED("progress: a release refuses every older list");
 	if (has_old_list)
 		REACHED("outdated: a running node with an older list must join");
 	return false;

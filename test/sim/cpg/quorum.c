@@ -144,8 +144,7 @@ quorum_may_force(const struct sim *sim)
 static bool
 votes_are_equal(const struct sim *sim, const struct file *file)
 {
-	return setting(sim, file, 1, 3) != 0 || has_two_node(sim) || has_witness(sim, file)
-	    || getenv("SIM_RELEASED") != NULL;
+	return setting(sim, file, 1, 3) != 0 || has_two_node(sim) || has_witness(sim, file);
 }
 
 /* Returns 0 if the nodes have no devices. */
@@ -214,13 +213,12 @@ changes_configure(const struct sim *sim, const struct file *file, struct kv *sto
 		(void) kv_set_u8(store, "quorum.allow_downscale", 1);
 }
 
-/* Tools add the other two keys by themselves.  A released engine would follow them, and give a
- * half quorum by its own rules, which the manual names as an exception. */
+/* Tools add the other two keys by themselves. */
 static void
 witness_configure(const struct sim *sim, const struct file *file, struct kv *store)
 {
 	blocks_configure(sim, file->nodes, file->settings, store);
-	if (getenv("SIM_RELEASED") == NULL && choice(sim, 22, 3) != 0)
+	if (choice(sim, 22, 3) != 0)
 		(void) kv_set_u8(store, choice(sim, 22, 3) == 1 ? "quorum.two_node"
 		    : "quorum.auto_tie_breaker", 1);
 }
@@ -245,7 +243,7 @@ quorum_configure(struct cpg_node *node, struct kv *store)
 		device_configure(sim, store);
 	else if (has_witness(sim, file))
 		witness_configure(sim, file, store);
-	else if (getenv("SIM_RELEASED") == NULL)
+	else
 		changes_configure(sim, file, store);
 	if (quorum_waits_for_all(sim))
 		(void) kv_set_u8(store, "quorum.wait_for_all", 1);

@@ -496,7 +496,6 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_HALVES] = "members of halves that won", [CPG_COUNT_MISHAPS] = "faults of "
 	    "witnesses",
 	[CPG_COUNT_LATE_WRITES] = "late writes to witnesses",
-	[CPG_COUNT_RELEASED] = "starts of released engines",
 	[CPG_COUNT_PATIENCE] = "requests for patience granted",
 	[CPG_COUNT_PATIENT_SIDES] = "sides that patience has kept",
 };

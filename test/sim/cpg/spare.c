@@ -54,8 +54,7 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 {
 	const struct day *day = day_of(node->sim);
 	/* A released engine has another struct vq. */
-	const bool is_opaque = node->is_released
-	    || (day == NULL && mixed_is_released(node->host->totem));
+	const bool is_opaque = day == NULL && mixed_is_released(node->host->totem);
 	const struct vq *vq;
 	uint32_t votes = 0;
 
