@@ -27,9 +27,7 @@ struct step {
 };
 
 /* What the asked daemon cannot know, and the manual page names as an assumption. */
-enum hidden {
-	HIDDEN_NOTHING, HIDDEN_DISK, HIDDEN_SETTING, HIDDEN_VERSION, HIDDEN_VIEW, HIDDEN_COUNT
-};
+enum hidden { HIDDEN_NOTHING, HIDDEN_DISK, HIDDEN_SETTING, HIDDEN_COUNT };
 
 static const char *const verdicts[] = { "no", "yes", "device", "witness" };
 static unsigned long seed, answers[4][2], crashes[2], asked[HIDDEN_COUNT], wrong[HIDDEN_COUNT];
@@ -220,8 +218,6 @@ hidden_find(uint32_t asked_id, uint32_t starting)
 	EACH(id, starting) {
 		if (has_hidden_disk(vq, id))
 			return HIDDEN_DISK;
-		if (!node_of(id)->up && world.lacks[id] != 0)
-			return HIDDEN_VERSION;
 	}
 	EACH(id, world_members()) {
 		if (has_hidden_setting(vq, id))
@@ -286,8 +282,7 @@ answer_compare(const struct vq_wire_prediction *answer, uint32_t asked_id, enum 
 static void
 question_send(uint32_t asked_id, const char *steps)
 {
-	world.half_won = world.half_lost = world.was_inquorate = false;
-	world.votes_differed = world.views_differed = false;
+	world.half_won = world.half_lost = world.was_inquorate = world.votes_differed = false;
 	world_request(asked_id, VQ_CALL_PREDICT, steps, strlen(steps) + 1);
 	cs_assert(world.reply.reply.error == CS_OK);
 }
@@ -313,7 +308,7 @@ steps_ask(uint32_t asked_id)
 	question_send(asked_id, text.str);
 	for (size_t i = 0; i < count; i++)
 		step_perform(&step[i]);
-	answer_compare(&world.reply, asked_id, world.views_differed ? HIDDEN_VIEW : hidden);
+	answer_compare(&world.reply, asked_id, hidden);
 }
 
 static void
@@ -324,15 +319,12 @@ start_ask(void)
 	    world.newest };
 	struct text text = TEXT_NEW(VQ_SPEC_BYTES);
 	struct vq_wire_prediction answer;
-	enum hidden hidden = HIDDEN_NOTHING;
 
-	EACH(id, step.ids)
-		hidden = world.lacks[id] != 0 ? HIDDEN_VERSION : hidden;
 	step_write(&step, /* has_file= */ true, &text);
 	TRACE("no node is asked:%s\n", text.str);
 	answer = vq_predict(NULL, text.str);
 	step_perform(&step);
-	answer_compare(&answer, one_of(step.ids), hidden);
+	answer_compare(&answer, one_of(step.ids), HIDDEN_NOTHING);
 }
 
 static void
@@ -357,8 +349,8 @@ crash_ask(uint32_t asked_id)
 	survives = quorum_seen(asked_id).quorate;
 	crashes[survives]++;
 	/* Quorum that was lost can return when the tie breaker has moved. */
-	judge(is_vital ? world.was_inquorate || !survives : survives,
-	    world.views_differed ? HIDDEN_VIEW : hidden, is_vital ? "vital" : "failures_borne");
+	judge(is_vital ? world.was_inquorate || !survives : survives, hidden,
+	    is_vital ? "vital" : "failures_borne");
 }
 
 /* --- histories --- */
@@ -396,8 +388,6 @@ static void
 history_play(bool verbose)
 {
 	static const uint32_t sizes[] = { 2, 2, 2, 3, 3, 3, 4, 4, 4, 5, 6, 10 };
-	static const uint32_t ages[] = { VQ_INFO_RULES_4, VQ_INFO_RULES_4 | VQ_INFO_RULES_3,
-	    VQ_INFO_RULES_4 | VQ_INFO_RULES_3 | VQ_INFO_SETS };
 	uint32_t listed;
 
 	world_begin(seed, verbose);
@@ -405,12 +395,6 @@ history_play(bool verbose)
 	world.ids = listed | listed << 1;
 	world.helps = below(4) != 0;
 	world.newest = file_draw(listed);
-	if (below(5) == 0) {
-		const uint32_t id = one_of(listed);
-
-		world.lacks[id] = ages[below(3)];
-		TRACE("node %u lacks the flags %#x\n", id, world.lacks[id]);
-	}
 	start_ask();
 	for (uint32_t i = 0; i < EVENTS; i++) {
 		if (world_members() == 0) {
@@ -425,8 +409,7 @@ history_play(bool verbose)
 int
 main(int argc, char **argv)
 {
-	static const char *const hiddens[] = { "all is known", "another disk", "other settings",
-	    "an older version joins", "other views beside 0.1.0" };
+	static const char *const hiddens[] = { "all is known", "another disk", "other settings" };
 	const unsigned long first = argc == 3 ? strtoul(argv[1], NULL, 10) : 1;
 	const unsigned long count = argc == 3 ? strtoul(argv[2], NULL, 10) : SAMPLE;
 	bool is_complete = true;

@@ -20,12 +20,10 @@ struct world {
 	uint32_t ids;			/* all machines */
 	struct vq_keys newest;		/* the file that was loaded last */
 	struct vq_keys file[IDS_MAX + 1];
-	uint32_t lacks[IDS_MAX + 1];	/* flags of VQ_INFO_VERSION that a node does not announce */
 	bool helps;			/* devices vote, and the witness can be reached */
 	bool half_won, half_lost;	/* the vote of a witness, since the last question */
 	bool was_inquorate;		/* some member, since then */
 	bool votes_differed;		/* the members disagreed on a member's votes, since then */
-	bool views_differed;		/* or on what a ring with 0.1.0 does not announce */
 	uint64_t witness_id;
 	struct key key[KEYS_MAX];
 	char name[KEYS_MAX][48], text[KEYS_MAX][32];

@@ -27,21 +27,6 @@ host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t 
 	plain_ops->reply(host, conn, data, len);
 }
 
-static int
-host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov,
-    size_t count)
-{
-	uint8_t data[VQ_MESSAGE_BYTES_MAX] = { 0 };
-	struct vq_message message;
-	const int r = vq_message_decode(iov->iov_base, iov->iov_len, &message);
-
-	cs_assert(count == 1 && r == 0);
-	if (message.type == VQ_MESSAGE_INFO || message.type == VQ_MESSAGE_STATE)
-		message.flags &= ~world.lacks[host->id];
-	return plain_ops->multicast(host, guarantee,
-	    &(struct iovec) { data, vq_message_encode(&message, data) }, 1);
-}
-
 static void
 host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 {
@@ -66,7 +51,6 @@ node_of(uint32_t id)
 		plain_ops = node->head.ops;
 		ops = *plain_ops;
 		ops.reply = host_reply;
-		ops.multicast = host_multicast;
 		ops.quorum_set = host_quorum_set;
 		ops.blocks = host_blocks;
 	}
@@ -196,16 +180,11 @@ awaits_witness(void)
 }
 
 static void
-views_compare(const struct vq *a, const struct vq *b)
+votes_compare(const struct vq *a, const struct vq *b)
 {
-	const bool downscales = (a->ring.record.current.flags & VQ_DOWNSCALES) != 0;
-
 	for (size_t i = 0; i < a->ring.count; i++)
 		world.votes_differed |= a->ring.member[i].votes != b->ring.member[i].votes
 		    || a->ring.member[i].removed != b->ring.member[i].removed;
-	world.views_differed |= a->mixed && (a->settings.file.file != b->settings.file.file
-	    || !vq_voters_equal(&a->ring.record.current, &b->ring.record.current)
-	    || (downscales && !vq_voters_equal(&a->ring.ended, &b->ring.ended)));
 }
 
 void
@@ -231,7 +210,7 @@ world_settle(void)
 	EACH(id, world_members()) {
 		const struct vq *vq = engine_of(id);
 
-		views_compare(vq, engine_of(vq->ring.member[0].node_id));
+		votes_compare(vq, engine_of(vq->ring.member[0].node_id));
 		world.half_won |= vq_witness_has_vote(vq);
 		world.half_lost |= vq_witness_file(vq) != 0 && vq_witness_lead(vq) == 0
 		    && !vq_witness_has_vote(vq);

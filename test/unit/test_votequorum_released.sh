@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Compares the quorum rule with that of version 0.5.0, which it takes from the history.  The results
+# Compares the quorum rule with that of version 0.6.0, which it takes from the history.  The results
 # must be identical, and each rule must decide at least once.  If a later rule begins when all
 # members announce it, leave its flag out of the generated rings.
 #
@@ -16,23 +16,38 @@ trap 'rm -rf "$work"' EXIT
 # shellcheck source=test/support/check.sh
 . "$top/test/support/check.sh"
 
-git -C "$top" show "cc9ba3df:$engine/votequorum_rules.c" > "$work/released.c" 2> /dev/null ||
-	skip_all "The source tree has no history."
+names='majority members outweigh rules side tally'
+git -C "$top" cat-file -e a20f7210 2> /dev/null || skip_all "The source tree has no history."
 
-compile() { ${CC:-cc} -O2 -w -D_GNU_SOURCE -I"$top" -I"$top/include" "$@"; }
+# Both rules read today's struct vq_ring.  The release has one more field in it, which is false in
+# rings of the supported versions.
+released()
+{
+	git -C "$top" show "a20f7210:$engine/votequorum_$1" |
+		sed -E 's/(side->)?ring->has_elder/false/; s/VQ_INFO_RULES_4/4096u/'
+}
 
-# Each function that the released file exports gets a prefix.
-# shellcheck disable=SC2046 # This is a list of options.
-compile $(sed -n 's/^\(vq_[a-z_]*\)(.*/-D\1=released_\1/p' "$work/released.c") \
-    -c -o "$work/released.o" "$work/released.c" || exit 1
+compile() { ${CC:-cc} -std=gnu23 -O2 -w -D_GNU_SOURCE -I"$top" -I"$top/include" "$@"; }
+
+mkdir -p "$work/$engine"
+released side.h > "$work/$engine/votequorum_side.h"
+echo 'bool vq_all_have(const struct vq_ring *, uint32_t);' >> "$work/$engine/votequorum_side.h"
 set --
-for name in majority members outweigh record rules side tally verdict; do
-	set -- "$@" "$top/$engine/votequorum_$name.c"
+for name in $names; do
+	released "$name.c" > "$work/$name.c"
+	set -- "$@" "$work/$name.o" "$top/$engine/votequorum_$name.c"
 done
-compile -o "$work/compare" "$work/released.o" "$@" "$top/exec/base/assert.c" \
+# Each function that the released files export gets a prefix.
+prefixes=$(sed -n 's/^\(vq_[a-z_]*\)(.*/-D\1=released_\1/p' "$work"/*.c)
+for name in $names; do
+	# shellcheck disable=SC2086 # This is a list of options.
+	compile $prefixes -c -o "$work/$name.o" "$work/$name.c" || exit 1
+done
+compile -o "$work/compare" "$@" "$top/$engine/votequorum_record.c" \
+    "$top/$engine/votequorum_verdict.c" "$top/exec/base/assert.c" \
     "$top/exec/base/votes.c" "$top/exec/base/witness.c" "$top/test/unit/votequorum_rings.c" \
     "$top/test/unit/votequorum_released.c" || exit 1
 
-ok "the rule agrees with version 0.5.0" "$work/compare" "$random" "$nodes"
+ok "the rule agrees with version 0.6.0" "$work/compare" "$random" "$nodes"
 echo "1..$test_count"
 checks_end

@@ -63,7 +63,7 @@ view_new(const char *nodes, const char *text)
 static const struct vq_ring *
 ring_of(struct view *v, const char *text)
 {
-	const uint32_t usual = VQ_INFO_WAITED | VQ_INFO_REMEMBERS | VQ_INFO_RULES_4;
+	const uint32_t usual = VQ_INFO_WAITED | VQ_INFO_REMEMBERS;
 	struct vq_ring *ring = &v->ring;
 	uint32_t flags = usual;
 

@@ -100,7 +100,7 @@ members_add(struct vq_ring *ring, const char *text, uint64_t file)
 {
 	static const uint32_t toggled[128] = { ['.'] = VQ_INFO_WAITED, ['?'] = VQ_INFO_REMEMBERS,
 	    ['!'] = VQ_INFO_BOUND, ['d'] = VQ_INFO_DEVICE_VOTES, ['m'] = VQ_INFO_MASTER_WINS };
-	const uint32_t usual = VQ_INFO_VERSION | VQ_INFO_WAITED | VQ_INFO_REMEMBERS;
+	const uint32_t usual = VQ_INFO_WAITED | VQ_INFO_REMEMBERS;
 	uint32_t flags = usual;
 
 	for (; *text != '\0'; text++) {

@@ -43,7 +43,7 @@ enum state {
 
 enum history { HISTORY_NONE, HISTORY_SHRUNK, HISTORY_FORCED, HISTORY_COUNT };
 
-enum circumstance { USUAL_RING, STARTED, WAITING, RAISED, RAISED_ELDER, FULL, CIRCUMSTANCES };
+enum circumstance { USUAL_RING, STARTED, WAITING, RAISED, FULL, CIRCUMSTANCES };
 
 /* --- parts of a ring --- */
 
@@ -138,10 +138,7 @@ ring_finish(struct vq_ring *ring, const struct settings *s, enum circumstance ci
 	ring->witness_file = s->has_witness_vote ? BASE_FILE : 0;
 	ring->wait_for_all = circumstance == WAITING;
 	ring->too_many_files = circumstance == FULL;
-	ring->has_elder = circumstance == RAISED_ELDER;
-	if (ring->has_elder)
-		ring->member[0].flags &= ~(VQ_INFO_RULES_3 | VQ_INFO_RULES_4);
-	if (circumstance == RAISED || circumstance == RAISED_ELDER)
+	if (circumstance == RAISED)
 		ring->raised_votes = ring->record.current.expected_votes + 1;
 	for (size_t i = 0; has_started && i < ring->count; i++)
 		ring->member[i].flags &= ~VQ_INFO_WAITED;
@@ -229,7 +226,7 @@ ring_disturb(struct prng *prng, struct vq_ring *ring)
 	for (size_t i = 0; i < ring->file_count; i++)
 		set_disturb(prng, &ring->file[i]);
 	for (size_t i = 0; i < ring->count; i++) {
-		ring->member[i].flags ^= rarely(prng, 4, 1u << 16);
+		ring->member[i].flags ^= rarely(prng, 4, 1u << 16) & ~VQ_INFO_VERSION;
 		ring->member[i].votes ^= rarely(prng, 8, 2);
 		ring->member[i].removed = below(prng, 8) == 0;
 	}
@@ -237,7 +234,6 @@ ring_disturb(struct prng *prng, struct vq_ring *ring)
 	ring->witness_file ^= rarely(prng, 4, 4);
 	ring->least_votes = rarely(prng, 2, 5);
 	ring->raised_votes = below(prng, 16) == 0 ? UINT32_MAX : rarely(prng, 4, 12);
-	ring->has_elder |= below(prng, 4) == 0;
 }
 
 void

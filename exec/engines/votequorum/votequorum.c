@@ -212,10 +212,6 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 	case VQ_MESSAGE_SETS:
 		vq_deliver_sets(vq, node, &message);
 		break;
-	case VQ_MESSAGE_PROPOSE:
-		vq_voters_complete(&message.record.next, &vq->settings.file, &vq->ring.record);
-		vq_deliver_proposal(vq, node_id, &message.record.next);
-		break;
 	case VQ_MESSAGE_PROPOSE_SET:
 		vq_deliver_proposal(vq, node_id, &message.record.next);
 		break;

@@ -36,7 +36,7 @@ unsent_send(struct vq *vq, uint32_t what)
 		message.flags = vq->announced = vq_own_flags(vq);
 		message.ring_seq = vq->ring_id.seq;
 	} else if (what == VQ_UNSENT_PROPOSAL) {
-		message.type = vq->mixed ? VQ_MESSAGE_PROPOSE : VQ_MESSAGE_PROPOSE_SET;
+		message.type = VQ_MESSAGE_PROPOSE_SET;
 		message.record.next = vq->proposal;
 	} else if (what == VQ_UNSENT_RAISE) {
 		message.type = VQ_MESSAGE_RAISE;
@@ -78,7 +78,7 @@ propose(struct vq *vq, const struct vq_voters *next)
 static bool
 is_raise(const struct vq *vq, uint32_t expected_votes)
 {
-	return !vq->mixed && expected_votes >= vq->ring.record.current.expected_votes
+	return expected_votes >= vq->ring.record.current.expected_votes
 	    && vq_has_plain_quorum(&vq->ring);
 }
 
@@ -92,8 +92,8 @@ raised_of(const struct vq *vq, uint32_t expected_votes)
 static bool
 may_raise(const struct vq *vq, uint32_t raised_votes)
 {
-	return raised_votes == 0 || (!vq->mixed && raised_votes <= VQ_EXPECTED_MAX
-	    && !vq_is_witnessed(&vq->ring.record.current));
+	return raised_votes == 0
+	    || (raised_votes <= VQ_EXPECTED_MAX && !vq_is_witnessed(&vq->ring.record.current));
 }
 
 /* A command must leave quorum to the members. */
@@ -271,7 +271,7 @@ vq_raised_set(struct vq *vq, uint32_t raised_votes)
 	vq_ring_raise(&vq->ring, raised_votes);
 }
 
-/* The message can wait for a later ring with fewer votes.  Earlier versions obey it in any case, so
+/* The message can wait for a later ring with fewer votes.  All members obey it in any case, so
  * its sender takes a command back that does not fit any more. */
 void
 vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes)

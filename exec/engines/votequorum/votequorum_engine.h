@@ -28,6 +28,7 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	uint32_t flags;			/* VQ_INFO_*, as it announced them */
 	uint32_t state;			/* VOTEQUORUM_NODESTATE_* */
 	bool heard;			/* it has announced itself in this ring */
+	bool was_heard;			/* in any ring since it last joined */
 	bool pleads;			/* it has said before that it has quorum to lose */
 	bool confirmed;			/* it has stored record.next */
 	bool removed;			/* from the node list, since the daemon started */
@@ -124,7 +125,6 @@ struct vq {
 	struct vq_ring ring;		/* the last one that was synchronised */
 	struct vq_result result;	/* of that ring */
 	uint64_t recorded_seq;		/* the flight record has a result of this ring */
-	bool mixed;			/* one of its members has version 1 */
 	bool active;			/* it has not ended */
 	struct cs_ring_id ring_id;	/* of the newest ring, */
 	bool ring_has_ended;		/* and the next one is not known yet */

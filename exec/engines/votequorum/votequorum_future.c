@@ -58,7 +58,6 @@ node_add(struct vq_future *f, uint32_t id)
 	if (node == NULL)
 		return NULL;
 	node->id = id;
-	node->flags = VQ_INFO_VERSION;
 	for (at = f->node_count++; at > 0 && f->node[at - 1]->id > id; at--)
 		f->node[at] = f->node[at - 1];
 	f->node[at] = node;
@@ -120,7 +119,7 @@ witness_file_of(const struct vq_ring *ring, const struct vq_settings *settings)
 {
 	const struct vq_voters *voters = vq_voters_claiming(ring, settings);
 
-	return vq_is_witnessed(voters) && vq_all_have(ring, VQ_INFO_WITNESS) ? voters->file : 0;
+	return vq_is_witnessed(voters) ? voters->file : 0;
 }
 
 static void
@@ -179,7 +178,7 @@ is_change_due(struct vq_future *f, const struct node *proposer, struct vq_voters
 	struct vq_ring *view = &f->forming;
 
 	*view = f->ring;
-	vq_ring_localise(view, &proposer->settings, &proposer->ended);
+	vq_ring_localise(view, &proposer->settings);
 	return vq_propose(&proposer->settings, view, f->shrink_due, ret_next)
 	    && ret_next->epoch > view->record.current.epoch;
 }
@@ -215,9 +214,8 @@ info_announce(struct vq_future *f, struct vq_offers *offers, const struct node *
 	/* Only the members of the old ring have raised votes, so it does not matter who serves. */
 	info->flags = (member != NULL ? member->flags : node->flags) & ~VQ_INFO_SERVES;
 	info->votes = node->votes;
-	info->config = node->settings.file.config;
 	vq_voters_complete(&info->record.current, file, known);
-	vq_ring_info(&f->forming, offers, node->id, info, file)->removed = member != NULL
+	vq_ring_info(&f->forming, offers, node->id, info)->removed = member != NULL
 	    && member->removed;
 }
 
@@ -242,7 +240,7 @@ ring_form(struct vq_future *f)
 	const struct node *observer = observer_of(f);
 	struct vq_offers offers = { .sets_count = 0 };
 	struct vq_message message = { .type = VQ_MESSAGE_INFO };
-	bool has_sets, is_lowered;
+	bool is_lowered;
 
 	f->forming = (struct vq_ring) { .record = f->ring.record };
 	if (observer == NULL)
@@ -251,14 +249,12 @@ ring_form(struct vq_future *f)
 		if (f->node[i]->runs)
 			info_announce(f, &offers, f->node[i], observer, &message);
 	}
-	has_sets = vq_all_have(&f->forming, VQ_INFO_SETS);
 	is_lowered = vq_ring_missed_lowering(&f->ring, &f->forming.record.current);
-	for (size_t i = 0; has_sets && i < f->node_count; i++) {
+	for (size_t i = 0; i < f->node_count; i++) {
 		if (f->node[i]->runs)
 			sets_announce(f, &offers, f->node[i], is_lowered, &message);
 	}
-	vq_ring_activate(&f->forming, &offers, &observer->settings,
-	    stale_file_of(f, observer, &f->forming.record.current), &observer->ended);
+	vq_ring_activate(&f->forming, &offers, &observer->settings);
 }
 
 static void
@@ -306,12 +302,6 @@ nodes_leave(struct vq_future *f, const struct vq_voters *nodes)
 	ring_renew(f);
 }
 
-static const struct vq_settings *
-settings_for(const struct node *node, const struct vq_plan_step *step)
-{
-	return (node->flags & VQ_INFO_WITNESS) != 0 ? &step->settings : &step->unwitnessed;
-}
-
 /* The disk of an absent node cannot be seen.  One that is known to store voters is assumed to have
  * those of the asked node.  For any other node, an empty disk is the cautious guess. */
 static void
@@ -334,7 +324,7 @@ node_start(struct vq_future *f, struct node *node, const struct vq_settings *set
 	node->runs = true;
 	node->keys_used = false;
 	node->settings = *settings;
-	node->flags = (node->flags & VQ_INFO_VERSION) | (remembers ? VQ_INFO_REMEMBERS : 0);
+	node->flags = remembers ? VQ_INFO_REMEMBERS : 0;
 	node->start = remembers ? node->disk.record
 	    : (struct vq_record) { .current = settings->file };
 	node->stale_file = remembers ? node->disk.stale_file : 0;
@@ -365,7 +355,7 @@ nodes_join(struct vq_future *f, const struct vq_plan_step *step)
 			continue;
 		if (++count > VQ_NODES_MAX)
 			return -E2BIG;
-		node_start(f, node, step->has_file ? settings_for(node, step) : &f->settings);
+		node_start(f, node, step->has_file ? &step->settings : &f->settings);
 	}
 	ring_renew(f);
 	return 0;
@@ -400,9 +390,9 @@ file_load(struct vq_future *f, const struct vq_plan_step *step)
 		struct node *node = f->member[i];
 		const uint32_t votes = vq_file_votes(&step->settings, node->id);
 
-		if (!vq_reload_keeps_votes(&node->settings, settings_for(node, step), node->id))
+		if (!vq_reload_keeps_votes(&node->settings, &step->settings, node->id))
 			node->votes = votes;
-		node->settings = *settings_for(node, step);
+		node->settings = step->settings;
 		node->stale_file = 0;
 		keys_used |= node->keys_used;
 		node->keys_used = false;

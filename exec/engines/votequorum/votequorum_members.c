@@ -26,16 +26,6 @@ vq_any_has(const struct vq_ring *ring, uint32_t flag)
 }
 
 bool
-vq_all_have(const struct vq_ring *ring, uint32_t flag)
-{
-	for (size_t i = 0; i < ring->count; i++) {
-		if ((ring->member[i].flags & flag) == 0)
-			return false;
-	}
-	return true;
-}
-
-bool
 vq_is_in_use(const struct vq_ring *ring, const struct vq_voters *file)
 {
 	for (size_t i = 0; i < ring->count; i++) {

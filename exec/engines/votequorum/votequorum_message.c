@@ -132,9 +132,6 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		put_voters(&out, &message->record.current, message->runs);
 		put_voters(&out, &message->record.next, message->runs);
 		break;
-	case VQ_MESSAGE_PROPOSE:
-		put_voters(&out, &message->record.next, message->runs);
-		break;
 	case VQ_MESSAGE_CONFIRM:
 		buf_put_u64(&out, message->epoch);
 		buf_put_u64(&out, message->ring_seq);
@@ -189,9 +186,6 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 		valid = message.votes <= VQ_NODE_VOTES_MAX
 		    && get_voters(&in, &message.record.current)
 		    && get_voters(&in, &message.record.next);
-		break;
-	case VQ_MESSAGE_PROPOSE:
-		valid = get_voters(&in, &message.record.next) && message.record.next.epoch > 0;
 		break;
 	case VQ_MESSAGE_CONFIRM:
 		message.epoch = buf_get_u64(&in);

@@ -8,22 +8,18 @@
  *   set      voters, u64 file, u32 device votes, u32 flags
  *   ring     u32 rep, u64 seq, u64 nonce
  *
- *   INFO     u8 1, ring, u32 votes, u32 expected votes, u32 flags, u64 config,
- *            voters current, voters next
- *   PROPOSE  u8 2, voters
- *   CONFIRM  u8 3, u64 epoch, u64 ring_seq
- *   STATE    u8 4, u32 flags, u64 ring_seq
- *   CANCEL   u8 5			every node stops waiting for all
- *   LEAVE    u8 6			the sender leaves in good order
- *
- * From version 2 of the engine on, and only in rings without an earlier one:
- *
+ *   INFO         u8 1, ring, u32 votes, u32 expected votes, u32 flags, u64 config,
+ *                voters current, voters next
+ *   CONFIRM      u8 3, u64 epoch, u64 ring_seq
+ *   STATE        u8 4, u32 flags, u64 ring_seq
+ *   CANCEL       u8 5			every node stops waiting for all
+ *   LEAVE        u8 6			the sender leaves in good order
  *   SETS         u8 7, ring, u32 raised votes, u8 stale, set file, set current, set next,
  *                voters ended
  *   PROPOSE_SET  u8 8, set
  *   RAISE        u8 9, u32 raised votes
  *
- * Only with a witness, at any time in a ring, and not to members that lack VQ_INFO_WITNESS:
+ * Only with a witness, at any time in a ring:
  *
  *   heirs    u64 id of the witness, u64 number of its record, u32 heirs
  *   STAND    u8 10, ring, u32 flags, u64 file, heirs
@@ -44,7 +40,7 @@
 
 enum vq_message_type {
 	VQ_MESSAGE_INFO = 1,
-	VQ_MESSAGE_PROPOSE = 2,
+	/* The number 2 is reserved, because a 0.6.0 node decodes it. */
 	VQ_MESSAGE_CONFIRM = 3,
 	VQ_MESSAGE_STATE = 4,
 	VQ_MESSAGE_CANCEL = 5,
@@ -84,7 +80,7 @@ struct vq_message {
 	uint64_t ring_seq;		/* CONFIRM, STATE */
 	bool runs;			/* for the encoder: all members have VQ_INFO_RUNS */
 	bool stale;			/* SETS */
-	struct vq_record record;	/* INFO, SETS; proposals: only `next` */
+	struct vq_record record;	/* INFO, SETS; PROPOSE_SET: only `next` */
 	struct vq_voters file, ended;	/* SETS */
 	struct vq_heirs heirs;		/* STAND */
 };

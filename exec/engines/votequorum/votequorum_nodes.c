@@ -89,9 +89,8 @@ node_depart(struct vq *vq, struct vq_node *node)
 	    && !vq->ops->has_ended(vq->host, node->node_id))
 		vq_device_split(vq);
 	node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING : VOTEQUORUM_NODESTATE_DEAD;
-	node->leaving = false;
-	/* It may return with another version. */
-	node->flags &= ~(VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4);
+	node->leaving = node->was_heard = false;
+	node->flags &= ~VQ_INFO_RUNS;
 }
 
 void

@@ -166,12 +166,11 @@ was_quorate(const struct rest *rest, const struct vq_voters *voters)
 	    || (vq_is_half(rest->votes, voters->expected_votes) && rest->has_tie_node);
 }
 
-/* Even a node without votes can get those of the device.  The members must agree on that. */
+/* Even a node without votes can get those of the device. */
 static bool
-rest_may_get_device(const struct vq_side *side, const struct balance *balance)
+rest_may_get_device(const struct balance *balance)
 {
-	return balance->device_against > 0 && balance->rest.has_live_node
-	    && vq_all_have(side->ring, VQ_INFO_RULES_4);
+	return balance->device_against > 0 && balance->rest.has_live_node;
 }
 
 /* The side and the rest weigh the same, so at most one of them may pass. */
@@ -223,7 +222,7 @@ vq_outweigh_decide(const struct vq_side *side, const struct vq_voters *voters)
 	if (!retires_set)
 		return vq_fail(VQ_RULE_TOO_FEW_VOTES);
 	/* R8: No other ring can have a vote in this set. */
-	if (rest->live_votes == 0 && !rest_may_get_device(side, &balance))
+	if (rest->live_votes == 0 && !rest_may_get_device(&balance))
 		return vq_pass(VQ_RULE_UNOPPOSED);
 	/* R9: The rest may have removed voters while it was quorate, and need fewer votes now. */
 	if ((voters->flags & VQ_SHRINKS) != 0 && was_quorate(rest, voters))

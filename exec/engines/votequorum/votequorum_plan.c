@@ -51,10 +51,7 @@ file_read(const char **at, struct vq_plan_step *step)
 {
 	struct vq_keys keys;
 
-	if (!vq_spec_read(at, &keys) || !vq_settings_make(&keys, &step->settings))
-		return false;
-	keys.has_witness = false;
-	return vq_settings_make(&keys, &step->unwitnessed);
+	return vq_spec_read(at, &keys) && vq_settings_make(&keys, &step->settings);
 }
 
 static bool

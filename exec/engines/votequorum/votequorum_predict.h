@@ -19,7 +19,6 @@ struct vq_plan_step {
 	struct vq_voters nodes;
 	bool has_file;
 	struct vq_settings settings;
-	struct vq_settings unwitnessed;	/* as a version without VQ_INFO_WITNESS reads the file */
 };
 
 struct vq_plan {

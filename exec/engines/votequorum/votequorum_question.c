@@ -17,9 +17,7 @@ struct question {
 static void
 ended_collect(const struct vq *vq, size_t place, struct vq_voters *ended)
 {
-	const bool is_announced = !vq->mixed && vq->ring.member[place].node_id != vq->own_id;
-
-	if (!is_announced) {
+	if (vq->ring.member[place].node_id == vq->own_id) {
 		*ended = vq_nodes_ended(vq);
 		return;
 	}

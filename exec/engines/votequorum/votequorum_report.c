@@ -218,7 +218,7 @@ newcomers_find(const struct vq *vq, struct text *text)
 		    "give quorum to this one.", (int) LINE_BYTES - 160, nodes.str);
 }
 
-/* Members whose daemon is older, or has another provider. */
+/* These members have another provider, or none. */
 static void
 voteless_log(const struct vq *vq)
 {

@@ -20,17 +20,13 @@ record_offer(struct vq_ring *ring, struct vq_offers *offers, const struct vq_rec
 
 struct vq_member *
 vq_ring_info(struct vq_ring *ring, struct vq_offers *offers, uint32_t node_id,
-    const struct vq_message *info, const struct vq_voters *file)
+    const struct vq_message *info)
 {
 	record_offer(ring, offers, &info->record, /* stored= */ false, ring->count == 0);
 	cs_assert(ring->count < VQ_NODES_MAX);
 	offers->file_epoch[ring->count] = 0;
-	ring->has_elder |= (info->flags & VQ_INFO_RULES_3) == 0;
-	ring->member[ring->count] = (struct vq_member) {
-		.node_id = node_id, .votes = info->votes,
-		.flags = info->flags | ((info->flags & VQ_INFO_SETS) == 0 ? VQ_INFO_REMEMBERS : 0),
-		.file = info->config == file->config ? file->file : info->config,
-	};
+	ring->member[ring->count] = (struct vq_member) { .node_id = node_id, .votes = info->votes,
+	    .flags = info->flags };
 	return &ring->member[ring->count++];
 }
 
@@ -65,8 +61,8 @@ vq_ring_sets(struct vq_ring *ring, struct vq_offers *offers, uint32_t node_id,
 		ring->ended = sets->ended;
 	ended_intersect(&ring->ended, &sets->ended);
 	/* A node that returns to a ring with quorum may have missed the end of its raised votes. */
-	if (sets->expected_votes > ring->raised_votes && (ring->has_elder
-	    || (sender->flags & VQ_INFO_SERVES) != 0 || !vq_any_has(ring, VQ_INFO_SERVES)))
+	if (sets->expected_votes > ring->raised_votes
+	    && ((sender->flags & VQ_INFO_SERVES) != 0 || !vq_any_has(ring, VQ_INFO_SERVES)))
 		ring->raised_votes = sets->expected_votes;
 	vq_file_add(ring, &sets->file);
 	offers->file_epoch[place] = remembers && current->file == sets->file.file
@@ -77,13 +73,8 @@ vq_ring_sets(struct vq_ring *ring, struct vq_offers *offers, uint32_t node_id,
 }
 
 void
-vq_ring_localise(struct vq_ring *ring, const struct vq_settings *settings,
-    const struct vq_voters *ended)
+vq_ring_localise(struct vq_ring *ring, const struct vq_settings *settings)
 {
-	if (!vq_all_have(ring, VQ_INFO_SETS)) {
-		vq_file_add(ring, &settings->file);
-		ring->ended = *ended;
-	}
 	ring->wait_for_all = settings->wait_for_all;
 	ring->least_votes = settings->least_votes;
 }
@@ -92,18 +83,16 @@ vq_ring_localise(struct vq_ring *ring, const struct vq_settings *settings,
  * voters were agreed upon with no other node, so they make no file stale. */
 void
 vq_ring_activate(struct vq_ring *ring, const struct vq_offers *offers,
-    const struct vq_settings *settings, uint64_t stale_file, const struct vq_voters *ended)
+    const struct vq_settings *settings)
 {
 	const struct vq_voters *current = &ring->record.current;
-	const bool is_mixed = !vq_all_have(ring, VQ_INFO_SETS);
 
-	vq_ring_localise(ring, settings, ended);
+	vq_ring_localise(ring, settings);
 	for (size_t i = 0; i < ring->count; i++) {
 		struct vq_member *member = &ring->member[i];
 		const uint64_t epoch = offers->file_epoch[i];
 
-		member->stale = (member->stale || (epoch != 0 && epoch <= current->epoch)
-		    || (is_mixed && member->file == stale_file))
+		member->stale = (member->stale || (epoch != 0 && epoch <= current->epoch))
 		    && member->file != current->file && (current->flags & VQ_FORCED) == 0;
 		if (member->raised_votes > ring->raised_votes)
 			member->raised_votes = 0;
@@ -153,8 +142,7 @@ keeps_raised(const struct vq_ring *ring, const struct vq_voters *next)
 {
 	const struct vq_voters *current = &ring->record.current;
 
-	return !ring->has_elder && (next->flags & VQ_FORCED) == 0
-	    && next->expected_votes < ring->raised_votes
+	return (next->flags & VQ_FORCED) == 0 && next->expected_votes < ring->raised_votes
 	    && next->expected_votes >= current->expected_votes && !vq_voters_equal(next, current);
 }
 
@@ -195,10 +183,9 @@ static bool
 ends_with_reload(const struct vq_ring *ring, const struct vq_settings *settings,
     const struct vq_voters *voters)
 {
-	return (voters->flags & VQ_FORCED) != 0 || (!ring->has_elder
-	    && (vq_allows_two_sides(settings, voters)
-	    || (is_raised_file(voters, &settings->file)
-	    && !vq_any_has(ring, VQ_INFO_MASTER_WINS))));
+	if ((voters->flags & VQ_FORCED) != 0 || vq_allows_two_sides(settings, voters))
+		return true;
+	return is_raised_file(voters, &settings->file) && !vq_any_has(ring, VQ_INFO_MASTER_WINS);
 }
 
 bool
@@ -225,8 +212,7 @@ vq_ring_reload(struct vq_ring *ring, const struct vq_settings *settings)
 	ring->file_count = 0;
 	ring->too_many_files = false;
 	vq_file_add(ring, &settings->file);
-	ring->wait_for_all = settings->wait_for_all;
-	ring->least_votes = settings->least_votes;
+	vq_ring_localise(ring, settings);
 	if (ends_with_reload(ring, settings, &ring->record.current))
 		ring->record.current.file = 0;
 }

@@ -41,17 +41,15 @@ vq_knows_device(const struct vq_ring *ring, const struct vq_settings *settings)
 	return settings->file.device_votes > 0 || ring->record.current.device_votes > 0;
 }
 
-/* A ring forms from each member's INFO, and then from its SETS.  `file` and the last three
- * arguments of vq_ring_activate() are the receiver's. */
+/* A ring forms from each member's INFO, and then from its SETS.  `settings` are the receiver's. */
 struct vq_member *vq_ring_info(struct vq_ring *ring, struct vq_offers *offers, uint32_t node_id,
-    const struct vq_message *info, const struct vq_voters *file);
+    const struct vq_message *info);
 void vq_ring_sets(struct vq_ring *ring, struct vq_offers *offers, uint32_t node_id,
     const struct vq_message *sets);
 void vq_ring_activate(struct vq_ring *ring, const struct vq_offers *offers,
-    const struct vq_settings *settings, uint64_t stale_file, const struct vq_voters *ended);
+    const struct vq_settings *settings);
 /* A part of that: takes from one node what the members do not announce. */
-void vq_ring_localise(struct vq_ring *ring, const struct vq_settings *settings,
-    const struct vq_voters *ended);
+void vq_ring_localise(struct vq_ring *ring, const struct vq_settings *settings);
 
 void vq_ring_flag(struct vq_ring *ring, uint32_t flags);
 /* Gives the members the flags that follow from quorum, and returns these. */

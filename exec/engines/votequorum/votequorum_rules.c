@@ -66,7 +66,7 @@ depends_on_lost_disk(const struct vq_side *side, const struct vq_voters *file)
 	wary.forgettable &= file->flags;
 	if (wary.forgettable == 0 || !has_voter_without_disk(side->ring))
 		return false;
-	return vq_all_have(side->ring, VQ_INFO_RULES_4) && !vq_quorum_decide(&wary, file).passes;
+	return !vq_quorum_decide(&wary, file).passes;
 }
 
 static bool
@@ -78,8 +78,6 @@ meets_raised_in(const struct vq_side *side, const struct vq_voters *voters)
 
 	if (vq_is_majority(votes, raised))
 		return true;
-	if (side->ring->has_elder)
-		return false;
 	return vq_is_pair(voters) || (vq_is_half(votes, raised) && tally.has_tie_node);
 }
 
@@ -90,7 +88,7 @@ meets_raised(const struct vq_side *side)
 
 	if (ring->raised_votes == 0 || meets_raised_in(side, &ring->record.current))
 		return true;
-	return side->target != NULL && !ring->has_elder && meets_raised_in(side, side->target);
+	return side->target != NULL && meets_raised_in(side, side->target);
 }
 
 /* Returns the base file if the ring needs quorum in it, and otherwise NULL. */

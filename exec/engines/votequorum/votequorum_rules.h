@@ -16,18 +16,14 @@
 #define VQ_INFO_DEVICE_VOTES	8u	/* votes for this ring, */
 #define VQ_INFO_MASTER_WINS	16u	/* and may decide alone */
 #define VQ_INFO_BOUND		64u	/* an absent node may still count on it (R29) */
-#define VQ_INFO_SETS		128u	/* its version has the message SETS */
 #define VQ_INFO_REMEMBERS	256u	/* it has stored voters; if not, see R27 */
-#define VQ_INFO_RULES_3		512u	/* it is newer than the early 0.2.0 (section 8) */
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_RUNS		2048u	/* it reads runs of voters */
-#define VQ_INFO_RULES_4		4096u	/* it has R21 and the exception in R8 */
-#define VQ_INFO_WITNESS		8192u	/* it has the rules of witnesses, and the message STAND */
 #define VQ_INFO_LOWERED		16384u	/* STATE: raised votes have fallen in that earlier ring */
 #define VQ_INFO_OUTDATED	32768u	/* it is bound because of its file, which no time ends */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
-#define VQ_INFO_VERSION \
-	(VQ_INFO_SETS | VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4 | VQ_INFO_WITNESS)
+/* Every member sets these bits, because a 0.6.0 node changes its rules if one lacks any. */
+#define VQ_INFO_VERSION		(128u | 512u | VQ_INFO_RUNS | 4096u | 8192u)
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */
 
@@ -54,7 +50,6 @@ struct vq_ring {
 	struct vq_voters file[VQ_FILES_MAX];	/* of the members, each once */
 	size_t file_count;
 	bool too_many_files;
-	bool has_elder;			/* a member lacks VQ_INFO_RULES_3, so old rules apply */
 	/* All members have seen these nodes stop.  Their `votes` are not votes: 1 means that the
 	 * node shut down cleanly (R16). */
 	struct vq_voters ended;
@@ -106,7 +101,6 @@ vq_flags_unbound(uint32_t flags)
 
 const struct vq_member *vq_member_find(const struct vq_ring *ring, uint32_t node_id);
 bool vq_any_has(const struct vq_ring *ring, uint32_t flag);
-bool vq_all_have(const struct vq_ring *ring, uint32_t flag);
 /* Does a member have this file, for which it is not stale? */
 bool vq_is_in_use(const struct vq_ring *ring, const struct vq_voters *file);
 /* Returns the voters for which wait_for_all waits. */
@@ -166,7 +160,8 @@ uint64_t vq_epoch_forced(uint64_t epoch);
 bool vq_next_set(struct vq_record *record, const struct vq_voters *next);
 /* Adds a member's file to those of the ring. */
 void vq_file_add(struct vq_ring *ring, const struct vq_voters *file);
-/* Version 0.1.0 stores and sends no settings.  They are taken from our own sets. */
+/* The voters in INFO and in format 1 on the disk have no settings.  This takes them from our own
+ * sets. */
 void vq_voters_complete(struct vq_voters *voters, const struct vq_voters *file,
     const struct vq_record *known);
 #endif

@@ -76,13 +76,10 @@ out_fill(const struct vq_ring *ring, const bool *more, bool out[VQ_NODES_MAX])
 		out[i] = (ring->member[i].flags & VQ_INFO_BOUND) != 0 || (more != NULL && more[i]);
 }
 
-/* The vote of a device comes through a member, so it counts if that member does.  In the early
- * 0.2.0, any bound member cancels it. */
+/* The vote of a device comes through a member, so it counts if that member does. */
 static bool
 device_counts(const struct vq_ring *ring, const bool out[VQ_NODES_MAX])
 {
-	if (ring->has_elder && vq_any_has(ring, VQ_INFO_BOUND))
-		return false;
 	for (size_t i = 0; i < ring->count; i++) {
 		if (!out[i] && (ring->member[i].flags & VQ_INFO_DEVICE_VOTES) != 0)
 			return true;

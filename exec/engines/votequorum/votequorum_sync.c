@@ -2,7 +2,6 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Changes of the ring.  Each member announces itself (INFO), and then its sets of voters (SETS).
- * Version 1 of the engine has only INFO, so a ring with such a member decides by these.
  */
 #include <errno.h>
 #include <string.h>
@@ -76,8 +75,8 @@ info_send(struct vq *vq)
 }
 
 /* A node that waits cannot announce that it has quorum to lose, so it says that ahead.  It
- * also says how long it is bound, which may exceed the silence that the others know.  Earlier
- * versions ignore this state, because it is for no ring. */
+ * also says how long it is bound, which may exceed the silence that the others know.  This state
+ * is for no ring, so it does not replace the flags of its sender. */
 static int
 plea_send(struct vq *vq)
 {
@@ -118,7 +117,7 @@ sets_send(const struct vq *vq)
 		.runs = all_read_runs(vq),
 	};
 
-	return vq_all_have(&vq->forming, VQ_INFO_SETS) ? vq_send(vq, CS_AGREED, &message) : 0;
+	return vq_send(vq, CS_AGREED, &message);
 }
 
 int
@@ -167,14 +166,13 @@ vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message)
 
 	if (vq->active || !vq_is_this_ring(vq, &message->ring) || node->heard || !node->present)
 		return;
-	node->heard = true;
+	node->heard = node->was_heard = true;
 	node->votes = message->votes;
 	node->expected_votes = message->expected_votes;
 	node->flags = message->flags;
 	vq_voters_complete(&message->record.current, file, &vq->ring.record);
 	vq_voters_complete(&message->record.next, file, &vq->ring.record);
-	vq_ring_info(&vq->forming, &vq->offers, node->node_id, message, file)->removed
-	    = node->removed;
+	vq_ring_info(&vq->forming, &vq->offers, node->node_id, message)->removed = node->removed;
 }
 
 void
@@ -190,13 +188,11 @@ void
 vq_sync_activate(void *instance)
 {
 	struct vq *vq = instance;
-	const struct vq_voters ended = vq_nodes_ended(vq);
 
 	cs_assert(vq_member_find(&vq->forming, vq->own_id) != NULL);
-	vq->mixed = !vq_all_have(&vq->forming, VQ_INFO_SETS);
 	vq_file_judge(vq, &vq->forming.record.current);
 	vq->ring = vq->forming;
-	vq_ring_activate(&vq->ring, &vq->offers, &vq->settings, vq->stale_file, &ended);
+	vq_ring_activate(&vq->ring, &vq->offers, &vq->settings);
 	if (vq->own_raised > vq->ring.raised_votes)
 		vq->own_raised = 0;
 	vq->active = vq->news = true;

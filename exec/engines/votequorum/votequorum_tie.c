@@ -62,7 +62,7 @@ may_claim(const struct vq *vq)
 {
 	const struct vq_claim *claim = &vq->claim;
 
-	if (claim->health != VQ_HEALTH_OK || vq_witness_old_member(vq) != 0)
+	if (claim->health != VQ_HEALTH_OK || vq_witness_outsider(vq) != 0)
 		return false;
 	/* The witness breaks no tie in votes that an administrator has raised. */
 	if (vq->result.expected_votes != vq->result.voters->expected_votes)

@@ -23,7 +23,6 @@ ring_guess(const struct vq *vq, struct vq_ring *ring)
 
 		if (!node->present)
 			continue;
-		ring->has_elder |= (flags & VQ_INFO_RULES_3) == 0;
 		ring->member[ring->count++] = (struct vq_member) { .node_id = node->node_id,
 		    .flags = flags | VQ_INFO_WAITED | VQ_INFO_REMEMBERS, .votes = node->votes,
 		    .file = vq->settings.file.file,
@@ -49,6 +48,20 @@ vq_ring_hoped(const struct vq *vq, bool device, bool witness, struct vq_ring *re
 	}
 }
 
+/* Nothing is known about a member that has just joined, until it has announced itself.  For that
+ * time the waits are cautious, and do not rely on the device while any member is bound. */
+static bool
+may_expect_device(const struct vq *vq, const struct vq_ring *ring)
+{
+	for (size_t i = 0; !vq->active && i < vq->node_count; i++) {
+		const struct vq_node *node = &vq->node[i];
+
+		if (node->present && node->node_id != vq->own_id && !node->was_heard)
+			return !vq_any_has(ring, VQ_INFO_BOUND);
+	}
+	return true;
+}
+
 /* W9: until when at most a half may still get the vote of the witness, or 0. */
 static uint64_t
 witness_end_ns(const struct vq *vq, uint64_t now_ns)
@@ -64,7 +77,7 @@ witness_end_ns(const struct vq *vq, uint64_t now_ns)
 	/* The leases may end before the half has formed. */
 	const uint64_t asked_ns = vq_witness_is_undecided(vq) ? w->open_ns : doubt_ns;
 
-	if (vq_witness_file(vq) == 0 || w->lost || vq_witness_old_member(vq) != 0)
+	if (vq_witness_file(vq) == 0 || w->lost || vq_witness_outsider(vq) != 0)
 		return 0;
 	if (now_ns > end_ns)
 		return 0;
@@ -99,7 +112,7 @@ may_hold(const struct vq *vq, uint64_t now_ns, bool device)
 	    !vq->active && witness_end_ns(vq, now_ns) != 0, &ring);
 	for (size_t i = 0; i < ring.count; i++)
 		out[i] = !is_new && vq->ops->lease_ns(vq->host, ring.member[i].node_id) <= now_ns;
-	return vq_holds(&ring, out, device);
+	return vq_holds(&ring, out, device && may_expect_device(vq, &ring));
 }
 
 /* Could those members be a half that gets the vote of the witness? */
@@ -174,32 +187,29 @@ waiting_helps(const struct vq *vq, uint64_t now_ns, uint32_t unheard)
 	struct vq_member *member = ring.member;
 
 	vq_ring_hoped(vq, /* device= */ true, witness_end_ns(vq, now_ns) != 0, &ring);
-	if (!vq_holds(&ring, NULL, true))
+	if (!vq_holds(&ring, NULL, may_expect_device(vq, &ring)))
 		return false;
 	ring_guess(vq, &ring);
 	for (const struct vq_node *node = vq->node; node < vq->node + vq->node_count; node++) {
-		const bool was_free = (node->flags & (VQ_INFO_RULES_3 | VQ_INFO_BOUND))
-		    == VQ_INFO_RULES_3;
+		const bool was_free = node->was_heard && (node->flags & VQ_INFO_BOUND) == 0;
 
 		if (node->present && node->node_id != vq->own_id && !node->heard)
 			member->flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS | unheard
 			    | (is_wary && !was_free ? VQ_INFO_BOUND : 0);
 		member += node->present;
 	}
-	return !vq_holds(&ring, NULL, true);
+	return !vq_holds(&ring, NULL, may_expect_device(vq, &ring));
 }
 
-/* Might a member have quorum to lose?  Older versions do not say so. */
+/* Might a member have quorum to lose? */
 static bool
 may_be_in_service(const struct vq *vq, bool is_early)
 {
 	for (size_t i = 0; i < vq->node_count; i++) {
 		const struct vq_node *node = &vq->node[i];
-		const uint32_t sign = (node->flags & VQ_INFO_RULES_3) != 0 ? VQ_INFO_SERVES
-		    : VQ_INFO_WAITED;
 
 		if (node->present && node->node_id != vq->own_id
-		    && (node->heard ? (node->flags & sign) != 0
+		    && (node->heard ? (node->flags & VQ_INFO_SERVES) != 0
 		    : node->pleads || is_early || vq->settings.file.device_votes > 0))
 			return true;
 	}

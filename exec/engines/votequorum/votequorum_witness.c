@@ -80,13 +80,12 @@ members_hash(const struct vq *vq)
 }
 
 uint32_t
-vq_witness_old_member(const struct vq *vq)
+vq_witness_outsider(const struct vq *vq)
 {
-	for (size_t i = 0; i < vq->node_count; i++) {
+	for (size_t i = 0; vq->active && i < vq->node_count; i++) {
 		const struct vq_node *node = &vq->node[i];
 
-		if (node->present && (node->heard ? (node->flags & VQ_INFO_WITNESS) == 0
-		    : vq->active))
+		if (node->present && !node->heard)
 			return node->node_id;
 	}
 	return 0;
@@ -310,7 +309,7 @@ stand_send(struct vq *vq)
 {
 	const uint32_t stand = vq->witness.open && vq_witness_file(vq) != 0 ? stand_of(vq) : 0;
 
-	if (stand == 0 || stand == vq->witness.sent || vq_witness_old_member(vq) != 0)
+	if (stand == 0 || stand == vq->witness.sent || vq_witness_outsider(vq) != 0)
 		return;
 	if (vq_send(vq, CS_AGREED, &(struct vq_message) { .type = VQ_MESSAGE_STAND,
 	    .ring = vq->ring_id, .flags = stand, .config = vq_witness_file(vq),
@@ -409,7 +408,7 @@ static bool
 awaits_readiness(const struct vq *vq)
 {
 	return vq->witness.open && !vq->outdated && !vq->witness.lost && vq->witness.won_ns == 0
-	    && (vq_witness_lead(vq) >= 0 || is_forced(vq)) && vq_witness_old_member(vq) == 0
+	    && (vq_witness_lead(vq) >= 0 || is_forced(vq)) && vq_witness_outsider(vq) == 0
 	    && !is_ready(vq);
 }
 
@@ -459,7 +458,7 @@ vq_witness_leave(struct vq *vq)
 	const uint32_t heirs = vq->claim.known.heirs;
 
 	vq->witness.stopping = true;
-	return vq->claim.head.id != 0 && vq_witness_lead(vq) > 0 && vq_witness_old_member(vq) == 0
+	return vq->claim.head.id != 0 && vq_witness_lead(vq) > 0 && vq_witness_outsider(vq) == 0
 	    && (vq_witness_members(vq, 0) & ~heirs) != 0 && writers_of(vq, heirs) != 0
 	    && vq->claim.health <= VQ_HEALTH_OK ? -EINPROGRESS : 0;
 }

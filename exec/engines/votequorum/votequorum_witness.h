@@ -16,7 +16,7 @@ enum vq_step {
 
 enum vq_health {
 	VQ_HEALTH_UNKNOWN, VQ_HEALTH_OK, VQ_HEALTH_HANGS, VQ_HEALTH_FAILS, VQ_HEALTH_INVALID,
-	VQ_HEALTH_RESTORED, VQ_HEALTH_UNUSED, VQ_HEALTH_OLD_MEMBER, VQ_HEALTH_SLOW
+	VQ_HEALTH_RESTORED, VQ_HEALTH_UNUSED, VQ_HEALTH_OUTSIDER, VQ_HEALTH_SLOW
 };
 
 struct vq_pace {			/* how long the storage has taken */
@@ -83,8 +83,8 @@ uint64_t vq_witness_file(const struct vq *vq);
 int vq_witness_lead(const struct vq *vq);
 /* The members that have all of these flags VQ_STAND_*, by their places in the head. */
 uint32_t vq_witness_members(const struct vq *vq, uint32_t flags);
-/* A member that does not know these rules, or 0. */
-uint32_t vq_witness_old_member(const struct vq *vq);
+/* A member of the synchronised ring that does not run votequorum, or 0. */
+uint32_t vq_witness_outsider(const struct vq *vq);
 bool vq_witness_has_vote(const struct vq *vq);
 void vq_witness_ring(struct vq *vq);		/* the ring has ended */
 /* W3.  True: this node has just stopped counting an earlier vote. */

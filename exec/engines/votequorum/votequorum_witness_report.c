@@ -30,8 +30,7 @@ static const struct {
 	[VQ_HEALTH_RESTORED] = { "restored", "witness: restored", "it lacks a record that it has "
 	    "had, so it was restored, cloned or cached", ADVICE },
 	[VQ_HEALTH_UNUSED] = { "unused", NULL, "", "" },
-	[VQ_HEALTH_OLD_MEMBER] = { "unused", NULL, "a version without witnesses runs on node ",
-	    "" },
+	[VQ_HEALTH_OUTSIDER] = { "unused", NULL, "votequorum does not run on node ", "" },
 	[VQ_HEALTH_SLOW] = { "slow", "witness: works", "the six requests of a claim take longer "
 	    "than witness_timeout", " Raise that time, or use quicker storage." },
 };
@@ -50,8 +49,8 @@ health_of(const struct vq *vq)
 {
 	if (vq->claim.head.id == 0)
 		return VQ_HEALTH_UNUSED;
-	if (vq_witness_old_member(vq) != 0)
-		return VQ_HEALTH_OLD_MEMBER;
+	if (vq_witness_outsider(vq) != 0)
+		return VQ_HEALTH_OUTSIDER;
 	if (vq->claim.health == VQ_HEALTH_OK && vq_forecast_is_slow(vq))
 		return VQ_HEALTH_SLOW;
 	return vq->claim.health;
@@ -78,8 +77,8 @@ reason_add(const struct vq *vq, struct text *text)
 	if (health == VQ_HEALTH_FAILS)
 		text_add(text, "%s (%s)", vq->claim.read_error < 0 ? "read" : "written",
 		    strerror(error_of(&vq->claim)));
-	if (health == VQ_HEALTH_OLD_MEMBER)
-		text_add(text, "%" PRIu32, vq_witness_old_member(vq));
+	if (health == VQ_HEALTH_OUTSIDER)
+		text_add(text, "%" PRIu32, vq_witness_outsider(vq));
 }
 
 static void
@@ -223,7 +222,7 @@ vq_witness_report(struct vq *vq)
 		return;
 	}
 	facts.health = health_of(vq);
-	facts.detail = vq_witness_old_member(vq) + (uint32_t) error_of(claim)
+	facts.detail = vq_witness_outsider(vq) + (uint32_t) error_of(claim)
 	    + vq->settings.witness_fault;
 	facts.has_vote = vq_witness_has_vote(vq) && vq_witness_lead(vq) == 0;
 	facts.number = claim->head.id != 0 ? claim->known.number : 0;
