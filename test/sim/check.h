@@ -31,7 +31,6 @@ enum property {
 };
 
 struct check {
-	bool needs_old;		/* V5: the next ring must have an old member */
 	struct history *history;
 	uint32_t only;			/* the only property to check, as for mutants; 0: all */
 	enum property failed;		/* the violated property; 0: none */

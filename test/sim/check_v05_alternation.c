@@ -66,35 +66,6 @@ v05_may_be_cut(const struct history *h, const struct move *move)
 	return vetoes < 2 && h->ring[move->from].member_count >= 3;
 }
 
-/* Vetoes are not sent to a new ring with a member that does not know the bypass.  Its members are
- * known only with the regular configuration, which follows at once. */
-static bool
-v05_may_meet_old(const struct history *h, const struct ring *from)
-{
-	for (size_t i = 0; i < from->member_count; i++)
-		if (h->proc[from->member[i]].is_old)
-			return false;
-	return h->has_old && from->member_count >= 3;
-}
-
-static void
-v05_old_check(struct check *check, const struct event *event)
-{
-	const struct history *h = check->history;
-
-	check->needs_old = false;
-	for (size_t i = 0; i < event->member_count; i++) {
-		const uint32_t proc = history_proc_find(h, event->members[i].node_id,
-		    event->members[i].incarnation);
-
-		if (proc != NONE && h->proc[proc].is_old
-		    && EXCUSED("V5 an early transitional beside an earlier level"))
-			return;
-	}
-	check_fail(check, V5_ALTERNATION, "%s got the transitional before %s too soon",
-	    check_proc(h, event->proc), check_ring_id(&event->ring));
-}
-
 static void
 v05_regular(struct check *check, const struct event *event)
 {
@@ -103,8 +74,6 @@ v05_regular(struct check *check, const struct event *event)
 
 	if (period == NULL)
 		return;
-	if (check->needs_old)
-		v05_old_check(check, event);
 	CHECKED("V5 a transitional comes between two rings");
 	if (period->move == NONE)
 		check_fail(check, V5_ALTERNATION, "%s installs %s after %s without a transitional",
@@ -135,12 +104,10 @@ v05_deliver(struct check *check, const struct event *event)
 	if (v05_may_be_cut(h, &h->move[period->move])
 	    && EXCUSED("V5 an early transitional after a possible bypass"))
 		return;
-	check->needs_old = v05_may_meet_old(h, &h->ring[period->ring]);
-	if (!check->needs_old)
-		check_fail(check, V5_ALTERNATION, "%s delivers %s behind the transitional of %s,"
-		    " but nothing is missing between seq %" PRIu32 " and it",
-		    check_proc(h, event->proc), check_message(h, event->message),
-		    check_ring(h, period->ring), last);
+	check_fail(check, V5_ALTERNATION, "%s delivers %s behind the transitional of %s,"
+	    " but nothing is missing between seq %" PRIu32 " and it",
+	    check_proc(h, event->proc), check_message(h, event->message),
+	    check_ring(h, period->ring), last);
 }
 
 static void

@@ -114,7 +114,6 @@ struct proc {
 	uint32_t host, node;
 	uint64_t incarnation;
 	bool alive;
-	bool is_old;			/* Its protocol level has no bypass. */
 	bool intact;			/* started with intact storage */
 	uint32_t before;		/* the previous process of the same host; NONE */
 	enum totem_state state;
@@ -159,7 +158,6 @@ struct move {			/* the processes that install `to` and come from `from` */
 
 struct history {
 	uint64_t seed;
-	bool has_old;			/* Some process has `is_old`. */
 	struct proc *proc;
 	size_t proc_count, proc_room;
 	struct message *message;

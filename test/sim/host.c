@@ -65,7 +65,7 @@ host_event(const struct sim *sim, const struct host *host, enum event_kind kind)
 static void
 host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 {
-	struct frame *frame = level_limit(host, frame_new(output->data, output->len), true);
+	struct frame *frame = frame_new(output->data, output->len);
 	const bool by_group = output->as_data || output->to_count != 1;
 	struct wire_header header;
 
@@ -184,7 +184,7 @@ host_last_words(struct sim *sim, struct host *host)
 
 	if (host->words.len == 0)
 		return;
-	frame = level_limit(host, frame_new(host->words.frame, host->words.len), true);
+	frame = frame_new(host->words.frame, host->words.len);
 	sim->result.count[COUNT_LAST_WORDS]++;
 	for (size_t i = 0; i < host->words.to_count; i++) {
 		struct host *to = network_find(sim, host->words.to[i]);
@@ -446,7 +446,6 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	lists_start(sim, host);
 	lists_name(host, &config);
 	config.large_members = (sim->modes & MODE_LARGE) != 0 ? 3 : 0;
-	level_choose(sim, host);
 	config.peer_count = lists_peers(sim, host, peers);
 	host->incarnation = host_wall(sim, host);
 	while (history_proc_find(&sim->history, host->node_id, host->incarnation) != NONE)
@@ -464,8 +463,6 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 		host->proc = history_proc_new(&sim->history, host->index, host->node_id,
 		    host->incarnation);
 		sim->history.proc[host->proc].intact = intact;
-		if ((host->flags_unknown & WIRE_FLAG_BYPASS) != 0)
-			sim->history.has_old = sim->history.proc[host->proc].is_old = true;
 		event = host_event(sim, host, EVENT_START);
 		record_event(sim, &event);
 		sim->result.count[COUNT_STARTS]++;
@@ -609,7 +606,6 @@ host_work(struct sim *sim, struct host *host)
 		host->queue_count--;
 		host->queue_bytes -= received.frame->len + 768u;
 		host->source = received.from;
-		received.frame = level_limit(host, received.frame, /* sends= */ false);
 		host_datagram(host, now_ns, received.frame, taken % 2 == 0);
 		host_follow_up(sim, host);
 		frame_put(received.frame);

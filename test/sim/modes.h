@@ -8,27 +8,25 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Scenarios store these values. */
 enum sim_mode {
 	MODE_LISTS = 1,		/* The node list changes. */
 	MODE_NAMES = 2,		/* The name of the cluster changes at each start. */
 	MODE_LINKS = 4,		/* Links fail beside the other faults. */
 	MODE_LARGE = 8,		/* Three members follow the rules of large rings. */
 	MODE_HEALTH = 16,	/* The nodes look for a sick member, as the daemon does. */
-	MODE_OLD = 32,		/* Some daemons have the protocol level of an earlier release. */
-	MODE_LINKS_ONLY = 64,	/* These three replace the usual faults (lanes.c, sick.c). */
-	MODE_LASTING = 128,
-	MODE_STORM = 256,
-	MODE_HICCUPS = 512,	/* These four belong to everyday histories (cpg/everyday.c). */
-	MODE_LOSS = 1024,
-	MODE_ONE_WAY = 2048,
-	MODE_TIE = 4096,
-	MODE_PATIENCE = 8192,	/* Programs ask for patience (cpg/patience.c). */
-	MODE_MISSED = 16384,	/* Nodes miss changes of the file (cpg/everyday_missed.c). */
-	MODE_ADDED = 32768,	/* Nodes with unequal votes miss the addition of others. */
+	MODE_LINKS_ONLY = 32,	/* These three replace the usual faults (lanes.c, sick.c). */
+	MODE_LASTING = 64,
+	MODE_STORM = 128,
+	MODE_HICCUPS = 256,	/* These four belong to everyday histories (cpg/everyday.c). */
+	MODE_LOSS = 512,
+	MODE_ONE_WAY = 1024,
+	MODE_TIE = 2048,
+	MODE_PATIENCE = 4096,	/* Programs ask for patience (cpg/patience.c). */
+	MODE_MISSED = 8192,	/* Nodes miss changes of the file (cpg/everyday_missed.c). */
+	MODE_ADDED = 16384,	/* Nodes with unequal votes miss the addition of others. */
 };
 
-#define MODE_COUNT	16u
+#define MODE_COUNT	15u
 #define MODES_MISSED	(MODE_MISSED | MODE_ADDED)
 #define MODES_ANY_RUN	(MODE_NAMES | MODE_LARGE | MODE_HEALTH)
 #define MODES_OWN_RUN	(MODE_LINKS_ONLY | MODE_LASTING | MODE_STORM)
@@ -36,13 +34,8 @@ enum sim_mode {
 
 struct sim;
 struct sim_options;
-struct host;
-struct frame;
 
 uint32_t modes_choose(const struct sim_options *options);
 const char *mode_name(uint32_t index);
 void modes_note(struct sim *sim);	/* prints and counts those of the run */
-void level_choose(struct sim *sim, struct host *host);	/* for a daemon that starts */
-/* Takes over a frame that the host sends or receives, and returns the one to use instead. */
-struct frame *level_limit(struct host *host, struct frame *frame, bool sends);
 #endif

@@ -273,8 +273,6 @@ read_key(struct plan *plan, const char *name, const char *value)
 {
 	if (strcmp(name, "mode") == 0)
 		return read_mode(plan, value);
-	if (strcmp(name, "modes") == 0)
-		return read_number(value, 0, MODE_LINKS_ONLY - 1, &plan->world.modes);
 	for (size_t i = 0; i < KEY_COUNT; i++)
 		if (strcmp(name, keys[i].name) == 0)
 			return read_number(value, keys[i].low, keys[i].high,

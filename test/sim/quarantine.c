@@ -166,7 +166,7 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 	const uint32_t probes = HIT_CONTROL | HIT_PATH | HIT_LOSS | HIT_SLOW | HIT_ANY;
 	const uint32_t frames = HIT_DATA | HIT_LARGE | HIT_PATH | HIT_LOSS | HIT_SLOW | HIT_ANY;
 	const uint32_t stalls = probes | HIT_DEAF | HIT_AWAY;
-	uint32_t commits = HIT_CONTROL | HIT_LARGE | HIT_PATH | HIT_LIST | HIT_ANY;
+	const uint32_t commits = HIT_CONTROL | HIT_LARGE | HIT_PATH | HIT_LIST | HIT_ANY;
 
 	/* A majority calls a node lossy, so a fault of the keeper alone is no cause. */
 	if (notice == TOTEM_NOTICE_LOSSY)
@@ -185,9 +185,6 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 		return (struct causes) { "accuser", .at_keeper = frames };
 	if (notice != TOTEM_NOTICE_UNANSWERED)
 		return (struct causes) { .name = NULL };
-	/* Beside an earlier level, the keeper does not ask whether the probes were answered. */
-	if (sim->history.has_old)
-		commits |= probes | HIT_DEAF;
 	return (struct causes) { "unanswered commit", .at_other = commits | HIT_DISK,
 	    .at_keeper = commits };
 }
@@ -219,16 +216,6 @@ quarantine_fail(struct sim *sim, const struct host *keeper, const struct totem_o
 	sim->check.failed_at_ns = sim->now_ns;
 }
 
-/* Up to 0.5.0, a node whose outages have held up the ring may be reported as lossy. */
-static bool
-is_held_up_for_release(const struct sim *sim, const struct host *keeper, const struct host *other,
-    enum totem_notice notice)
-{
-	if (!keeper->has_released_core || notice != TOTEM_NOTICE_LOSSY)
-		return false;
-	return (recent_hits(sim, other) & causes_of(sim, TOTEM_NOTICE_HELD_UP).at_other) != 0;
-}
-
 /* A keeper that names itself keeps all others out. */
 static void
 quarantine_check(struct sim *sim, const struct host *keeper, const struct host *other,
@@ -249,9 +236,6 @@ quarantine_check(struct sim *sim, const struct host *keeper, const struct host *
 	/* A crash can be the relapse in a stall, and the next daemon has a clean record. */
 	if (hits == 0 && output->notice == TOTEM_NOTICE_HELD_UP && other->totem == NULL
 	    && EXCUSED("V14 a dead node has held up the ring"))
-		return;
-	if (hits == 0 && is_held_up_for_release(sim, keeper, other, output->notice)
-	    && EXCUSED("V14 a release takes repeated outages for a loss"))
 		return;
 	if (hits == 0)
 		quarantine_fail(sim, keeper, output, "and no fault can cause that");

@@ -243,35 +243,6 @@ START_TEST(bridges_cost_little)
 }
 END_TEST
 
-/* The hosts from the fourth on announce the level of a released version. */
-static enum sim_verdict
-two_are_old(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
-{
-	struct wire_header header;
-
-	if (from >= 3 && wire_open(data, len, false, &header) == TOTEM_ACCEPTED) {
-		header.flags &= (uint16_t) ~(WIRE_FLAG_BYPASS | WIRE_FLAG_COLLECT);
-		wire_seal((uint8_t *) (uintptr_t) data, len, &header);
-	}
-	return bridge_frames_count(sim, from, to, data, len);
-}
-
-START_TEST(no_bridge_beside_a_release)
-{
-	struct sim *sim = cluster(5, 0);
-
-	sim->filter = two_are_old;
-	path_set(start(sim), 0, 1, LANE_CUT, true);
-	bridge_frames = 0;
-	sim_run_for(sim, WAIT_NS);
-	ck_assert_uint_eq(bridge_frames, 0);
-	sim_run_for(sim, 5 * SEC_NS);
-	ck_assert(!in_one_ring(sim, 0, 5) && check_v14_unsettled(&sim->history, true) == NULL);
-	path_set(sim, 0, 1, LANE_SOUND, true);
-	all_is_well(sim);
-}
-END_TEST
-
 /* No token and no message takes the dead paths of a large idle ring. */
 START_TEST(idle_paths_are_found)
 {
@@ -381,7 +352,6 @@ scenario_bridge(void)
 	tcase_add_loop_test(tc, last_words_are_bridged, 0, KINDS);
 	tcase_add_loop_test(tc, bridge_is_narrow, 0, KINDS);
 	tcase_add_loop_test(tc, bridges_cost_little, 0, 2);
-	tcase_add_test(tc, no_bridge_beside_a_release);
 	tcase_add_test(tc, late_probes_restart_no_search);
 	tcase_add_test(tc, idle_paths_are_found);
 	tcase_add_loop_test(tc, late_link_is_avoided, 0, 9);

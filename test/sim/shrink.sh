@@ -87,7 +87,7 @@ for seed in 1 2 3; do
 	check "vs, seed $seed: the recorded run is the same" same_again "$vs" $seed
 	check "vc, seed $seed: the recorded run is the same" same_again "$vc" $seed
 done
-SIM_LINKS=yes SIM_LISTS=yes SIM_NAMES=yes SIM_LARGE=yes SIM_OLD=yes \
+SIM_LINKS=yes SIM_LISTS=yes SIM_NAMES=yes SIM_LARGE=yes \
     "$vs" --seed 4 --nodes 3 --seconds 5 --trace --write "$dir/kept" >"$dir/run"
 "$vs" --scenario "$dir/kept" --trace >"$dir/played"
 check "a recorded run keeps its modes" cmp "$dir/run" "$dir/played"

@@ -277,7 +277,6 @@ struct host {
 	bool leaving;
 	uint64_t incarnation;
 	uint64_t cluster_hash;
-	uint16_t flags_unknown, flags_hidden;	/* of later levels; those that its core announces */
 	/* time */
 	bool paused;
 	uint64_t clock_offset_ns;	/* of the monotonic clock */

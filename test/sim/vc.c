@@ -36,8 +36,8 @@ engines_open(const char *directory, char paths[ENGINE_COUNT][PATH_MAX])
 }
 
 /* In runs about quorum alone, files.c changes the node list.  The waits that everyday histories
- * allow are those of sound links and of the present protocol level.  quorum_alone() keeps its
- * first answer, so it must not be asked before a scenario has set the variable. */
+ * allow are those of sound links.  quorum_alone() keeps its first answer, so it must not be asked
+ * before a scenario has set the variable. */
 static uint32_t
 vc_modes(void)
 {
@@ -46,7 +46,7 @@ vc_modes(void)
 
 	if (wish != NULL && strcmp(wish, "progress") == 0)
 		return MODES_ANY_RUN | MODES_EVERYDAY | MODE_LISTS;
-	return MODES_ANY_RUN | MODE_LINKS | MODE_OLD | (is_alone ? MODE_PATIENCE : MODE_LISTS);
+	return MODES_ANY_RUN | MODE_LINKS | (is_alone ? MODE_PATIENCE : MODE_LISTS);
 }
 
 int

@@ -57,7 +57,7 @@ cat > copy/test/sim/known/sweeps.ini << 'END'
 sweeps = progress
 text = progress: node \d
     waits
-mode = SIM_OLD=yes
+mode = SIM_LARGE=yes
 recent_event = 1 keeps 2 out
 per_10000 = 10
 [wait]
@@ -99,7 +99,7 @@ counts()		# STEP KNOWN NEW
 }
 
 known='progress: node 1 waits'
-trace_has SIM_OLD=yes 8000
+trace_has SIM_LARGE=yes 8000
 seeds_fail "$known" "$known"
 ok "known failures are counted, and pass" counts progress.1 2 0
 ok "they are printed" grep -q -x 'long/progress.1 KNOWN seed 2: quarantine' out
@@ -114,7 +114,7 @@ ok "they are new if they are too frequent" counts progress.1 0 3
 seeds_fail "$known" "$known for ever"
 ok "another text is new" counts progress.1 1 1
 seeds_fail "$known"
-trace_has SIM_OLD=yes 3000
+trace_has SIM_LARGE=yes 3000
 ok "so is the same text without its cause" counts progress.1 0 1
 trace_has SIM_LOSS=yes 8000
 ok "or without its mode" counts progress.1 0 1
