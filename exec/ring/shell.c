@@ -289,7 +289,8 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
 		shell_drain(shell);
 	shell_log_heard(shell, drop);
-	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != NULL)
+	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != NULL
+	    && totem_version_differs(data, len))
 		shell->config.stranger(shell->config.host, data, len);
 	if (drop == TOTEM_DROP_MAGIC || drop == TOTEM_DROP_SHORT)
 		shell_sealing_unreadable(shell, source, data, len);

@@ -220,6 +220,7 @@ notice_pause_ns(enum totem_notice notice)
 	    || notice == TOTEM_NOTICE_REFUSED_DUPLICATE || notice == TOTEM_NOTICE_FAR
 	    || notice == TOTEM_NOTICE_REFUSED_UNLISTED || notice == TOTEM_NOTICE_OUTDATED
 	    || notice == TOTEM_NOTICE_LOSSY || notice == TOTEM_NOTICE_HELD_UP
+	    || notice == TOTEM_NOTICE_OLD_RELEASE
 	    || notice == TOTEM_NOTICE_REFUSED_OUTDATED ? MISTAKE_PAUSE_NS : NOTICE_PAUSE_NS;
 }
 
@@ -465,6 +466,11 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		break;
 	case TOTEM_NOTICE_VERSION:
 		version_text(output->value, source, line);
+		break;
+	case TOTEM_NOTICE_OLD_RELEASE:
+		text_add(line, "Node %" PRIu32 " at %s runs a release before 0.6.0, so this node"
+		    " ignores it. Upgrade it to 0.6.0 first, or stop all nodes and upgrade them"
+		    " together.", output->node, source);
 		break;
 	case TOTEM_NOTICE_REFUSED_CLUSTER:
 	case TOTEM_NOTICE_REFUSED_VERSION:

@@ -7,6 +7,8 @@
 #include "exec/totem/internal.h"
 
 #define NOTICE_RATE_NS	SEC_NS
+/* A refused release logs only after so many notices with no other frame between them. */
+#define REFUSAL_NOTICES	5u
 
 /* Tells the sender of the current datagram why we cannot talk to each other.  Returns false when it
  * was told so a short time ago.  With one limit for all, the same sender could get every notice. */
@@ -89,6 +91,41 @@ bridge_vouches(const struct totem *t, const struct wire_header *header)
 	    && (header->cluster == t->cluster || identity_is_listed(t, via));
 }
 
+static enum totem_drop
+cluster_refuse(struct totem *t, const struct wire_header *header)
+{
+	totem_notify(t, TOTEM_NOTICE_CLUSTER, header->sender, header->cluster);
+	(void) notice_reply(t, header->sender, TOTEM_NOTICE_CLUSTER, 0);
+	return TOTEM_DROP_CLUSTER;
+}
+
+/* The sender runs a release before 0.6.0.  Nothing of its frame is used, so it counts as unheard,
+ * and no ring can contain both nodes.  A node of 0.6.0 may have relayed the frame, and an answer
+ * would then reach that node.  An answer to a NOTICE could start an endless exchange. */
+static enum totem_drop
+release_refuse(struct totem *t, const struct wire_header *header)
+{
+	if (header->type == WIRE_NOTICE || (header->flags & WIRE_FLAG_BRIDGED) != 0)
+		return TOTEM_DROP_VERSION;
+	if (header->cluster != (uint32_t) t->config.cluster_hash
+	    && !identity_is_listed(t, peer_slot(t, header->sender)))
+		return cluster_refuse(t, header);
+	if (!notice_reply(t, header->sender, TOTEM_NOTICE_VERSION, TOTEM_LEVEL_OWN))
+		return TOTEM_DROP_VERSION;
+	for (uint32_t sent = 1; sent < REFUSAL_NOTICES; sent++)
+		send_notice(t, TO_SOURCE, TOTEM_NOTICE_VERSION, TOTEM_LEVEL_OWN);
+	totem_notify(t, TOTEM_NOTICE_OLD_RELEASE, header->sender, 0);
+	return TOTEM_DROP_VERSION;
+}
+
+bool
+totem_version_differs(const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+
+	return wire_open(data, len, /* sealed= */ true, &header) == TOTEM_DROP_VERSION;
+}
+
 enum totem_drop
 door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header *header,
     uint32_t *ret_slot)
@@ -101,6 +138,8 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 	}
 	if (drop != TOTEM_ACCEPTED)
 		return drop;
+	if (wire_level(header) < TOTEM_LEVEL_VERDICT)
+		return release_refuse(t, header);
 	if (header->type == WIRE_NOTICE)
 		return on_notice(t, header);
 	if ((header->flags & WIRE_FLAG_BRIDGED) != 0)
@@ -110,10 +149,8 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 		drop = identity_judge(t, header);
 	if (drop == TOTEM_ACCEPTED)
 		drop = peer_admit(t, header, ret_slot);
-	if (drop == TOTEM_DROP_CLUSTER) {
-		totem_notify(t, TOTEM_NOTICE_CLUSTER, header->sender, header->cluster);
-		(void) notice_reply(t, header->sender, TOTEM_NOTICE_CLUSTER, 0);
-	}
+	if (drop == TOTEM_DROP_CLUSTER)
+		return cluster_refuse(t, header);
 	if (drop == TOTEM_DROP_DUPLICATE_ID)
 		notice_duplicate(t, header->sender);
 	if (drop == TOTEM_DROP_UNKNOWN_NODE && !t->config.learn_peers

@@ -192,7 +192,7 @@ mutate_header(struct fuzz_cluster *cluster, struct wire_header *header)
 		if (prng_below(prng, 4) == 0)
 			header->version = (uint8_t) fuzz_interesting(prng);
 		else
-			header->flags = (uint16_t) prng_below(prng, 8);
+			header->flags = (uint16_t) (WIRE_FLAGS_ALWAYS ^ prng_below(prng, 8));
 		break;
 	case 7:
 		if (prng_below(prng, 4) == 0)

@@ -35,8 +35,8 @@ frame_made(struct fuzz_cluster *cluster, struct input *in, size_t target)
 	header.incarnation = 1 + input_number(in, 1) % 3;
 	header.counter = input_number(in, 2);
 	header.flags = (uint16_t) (header.counter >> 14);
-	if ((header.counter & 0x2000) != 0)
-		header.flags |= WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME | WIRE_FLAG_BYPASS;
+	if ((header.counter & 0x3000) != 0x3000)
+		header.flags |= WIRE_FLAGS_ALWAYS;
 	header.cluster = (uint32_t) totem_cluster_hash("fuzz");
 	body = input_block(in, input_number(in, 1), &body_len);
 	memcpy(forged.data + TOTEM_HEADER_BYTES, body, body_len);

@@ -243,6 +243,88 @@ START_TEST(bridges_cost_little)
 }
 END_TEST
 
+/* Sets of hosts.  The remaining ones stand for 0.6.0, which accepts both kinds. */
+static uint32_t old_hosts, new_hosts;
+
+/* test_wire_level.c shows that the core uses nothing of a refused frame, even a relayed one. */
+static enum sim_verdict
+old_hosts_refuse(struct sim *sim, uint32_t, uint32_t to, const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+
+	if ((new_hosts >> to & 1) == 0 || wire_open(data, len, false, &header) != TOTEM_ACCEPTED)
+		return FRAME_PASS;
+	return (old_hosts >> network_find(sim, header.sender)->index & 1) != 0 ? FRAME_DROP
+	    : FRAME_PASS;
+}
+
+static uint32_t
+ring_hosts(struct sim *sim, uint32_t host)
+{
+	size_t count;
+	const struct totem_member *members = totem_members(sim->host[host].totem, &count);
+	uint32_t set = 0;
+
+	for (size_t i = 0; i < count; i++)
+		set |= 1u << network_find(sim, members[i].node_id)->index;
+	return set;
+}
+
+/* One ring has all new hosts, and another all old ones.  Each ring delivers, and stays as it is.  A
+ * host of 0.6.0 that restarts joins the ring that it meets first. */
+static void
+releases_settle(struct sim *sim, bool may_have_moved)
+{
+	const uint32_t between = ((1u << sim->node_count) - 1) & ~old_hosts & ~new_hosts;
+	uint64_t change_ns;
+
+	sim_run_for(sim, 3 * SEC_NS);
+	change_ns = sim->last_change_ns;
+	load_all(sim, 2, 4000);
+	sim_run_for(sim, 5 * SEC_NS);
+	ck_assert_msg(sim->check.failed == 0, "%s", sim->check.what);
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	ck_assert_pstr_eq(check_v14_unsettled(&sim->history, true), NULL);
+	ck_assert_pstr_eq(check_v14_undelivered(&sim->history), NULL);
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		const uint32_t set = ring_hosts(sim, i), own = set & ~between;
+
+		ck_assert(own == old_hosts || own == new_hosts);
+		ck_assert(own != 0 || (set & between) == between);
+		ck_assert(may_have_moved || (set & between) == 0 || (set & between) == between);
+	}
+}
+
+/* Each way to give five hosts three releases.  The new hosts are upgraded in turn while old ones
+ * remain, and then each host restarts. */
+START_TEST(refused_release_leaves_stable_rings)
+{
+	struct sim *sim = start(cluster(5, (uint32_t) _i));
+	uint32_t upgraded = 0;
+
+	old_hosts = new_hosts = 0;
+	for (uint32_t i = 0, digits = (uint32_t) _i; i < 5; i++, digits /= 3) {
+		old_hosts |= (uint32_t) (digits % 3 == 1) << i;
+		upgraded |= (uint32_t) (digits % 3 == 2) << i;
+	}
+	sim->filter = old_hosts_refuse;
+	for (uint32_t turn = 0; turn < 10; turn++) {
+		struct host *host = &sim->host[turn % 5];
+
+		if (turn < 5 && (upgraded >> turn & 1) == 0)
+			continue;
+		host_leave(sim, host);
+		host_kill(sim, host);
+		sim_run_for(sim, 300 * MS_NS);
+		new_hosts |= upgraded & 1u << host->index;
+		host_start(sim, host, HOST_INTACT);
+		releases_settle(sim, /* may_have_moved= */ turn >= 5);
+	}
+	old_hosts = 0;
+	all_is_well(sim);
+}
+END_TEST
+
 /* No token and no message takes the dead paths of a large idle ring. */
 START_TEST(idle_paths_are_found)
 {
@@ -352,6 +434,7 @@ scenario_bridge(void)
 	tcase_add_loop_test(tc, last_words_are_bridged, 0, KINDS);
 	tcase_add_loop_test(tc, bridge_is_narrow, 0, KINDS);
 	tcase_add_loop_test(tc, bridges_cost_little, 0, 2);
+	tcase_add_loop_test(tc, refused_release_leaves_stable_rings, 0, 243);
 	tcase_add_test(tc, late_probes_restart_no_search);
 	tcase_add_test(tc, idle_paths_are_found);
 	tcase_add_loop_test(tc, late_link_is_avoided, 0, 9);

@@ -273,6 +273,31 @@ source_of(uint8_t last)
 	return source;
 }
 
+static const char *
+old_release(uint8_t node)
+{
+	struct net_address source = source_of(node);
+
+	log_text[0] = '\0';
+	shell.source = &source;
+	shell_log_notice(&shell, &(struct totem_output) { .kind = TOTEM_NOTICE,
+	    .notice = TOTEM_NOTICE_OLD_RELEASE, .node = node });
+	shell.source = NULL;
+	return log_text;
+}
+
+START_TEST(old_release_is_named_once_a_minute)
+{
+	ck_assert_ptr_nonnull(strstr(old_release(3), "Node 3 at 10.0.0.3 runs a release before"));
+	ck_assert_ptr_nonnull(strstr(log_text, "Upgrade it to 0.6.0 first, or stop all nodes"));
+	ck_assert_ptr_nonnull(strstr(old_release(4), "Node 4 at 10.0.0.4 "));
+	clock_ns += 59 * SEC_NS;
+	ck_assert_str_eq(old_release(3), "");
+	clock_ns += 2 * SEC_NS;
+	ck_assert_ptr_nonnull(strstr(old_release(3), "Node 3 at 10.0.0.3 "));
+}
+END_TEST
+
 /* A frame of another version comes from 10.0.0.`last`.  Returns whether this was logged. */
 static bool
 other_version(uint8_t last, enum totem_notice notice)
@@ -564,6 +589,7 @@ main(void)
 	tcase_add_test(tc, each_failure_is_logged_once);
 	tcase_add_loop_test(tc, loss_after_an_outage_needs_a_second_measurement, 0, 4);
 	tcase_add_test(tc, own_address_is_logged_once);
+	tcase_add_test(tc, old_release_is_named_once_a_minute);
 	tcase_add_loop_test(tc, versions_are_reported_after_several_frames, 0, 2);
 	srunner_run_all(runner, CK_NORMAL);
 	failed = srunner_ntests_failed(runner);

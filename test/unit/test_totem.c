@@ -16,7 +16,7 @@ static struct wire_header
 test_header(uint8_t type)
 {
 	return (struct wire_header) { .version = WIRE_VERSION, .type = type, .cluster = 7,
-		.sender = 3, .incarnation = 99, .counter = 5 };
+		.flags = WIRE_FLAGS_ALWAYS, .sender = 3, .incarnation = 99, .counter = 5 };
 }
 
 /* Each single damaged bit of a sealed frame is detected, and each truncation. */
