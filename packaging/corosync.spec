@@ -92,6 +92,16 @@ mkdir -p .%{_sysconfdir}/corosync/uidgid.d .%{_sysconfdir}/sysconfig .%{_var}/li
     .%{_var}/log/cluster .%{_var}/log/corosync
 touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 
+%pre -f packaging/version-check
+
+%pre -n corosynclib -f packaging/version-check
+
+%pre -n corosynclib-devel -f packaging/version-check
+
+%pre iba -f packaging/version-check
+
+%pre vqsim -f packaging/version-check
+
 %post
 %{?systemd_post:%{systemd_post corosync.service}}
 

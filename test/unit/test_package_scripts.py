@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The scripts of the packages never stop a running daemon if the new one would not start.
+"""The scripts of the packages never stop a running daemon if the new one would not start, and
+refuse to replace a version before 0.6.0.
 
 The scripts run with their paths moved into a temporary directory.  The daemon of this build
-checks the files, and the service manager is a mock.  test/package has the tests with real packages.
+checks the files, and the service manager is a mock.  dpkg and apt install stand-in packages into
+another temporary directory.  test/package has the tests with real packages.
 """
 import mmap
 import os
@@ -32,6 +34,17 @@ ENCRYPTED = GOOD.replace("version: 2", "version: 2\ncrypto_cipher: aes256\ncrypt
 MOVED = r"/etc/|/run/|/usr/share/corosync|/usr/sbin/corosync|/usr/bin/pmxcfs"
 RESTART = "deb-systemd-invoke restart corosync.service"
 STALE = "stale-programs"
+OVERRIDE = {"COROSYNC_ALL_NODES_STOPPED": "yes"}
+TOO_OLD = [f"3.99+0.{minor}.0-1" for minor in range(1, 6)]
+NEW_ENOUGH = "3.1.7-1", "3.1.9-pve1", "3.99+0.6.0-1", "3.99+0.6.0-1+mine1", "3.99+0.10.0-1"
+# The text of the option -v in the programs.
+BANNER = "Corosync Cluster Engine, version '{}'\nCopyright (c) 2026 The cluster executive authors\n"
+OLD_BANNERS = BANNER.format("%s"), BANNER.format("3.99+0.2.0"), BANNER.format("3.99+0.5.0")
+OTHER_BANNERS = (BANNER.format("3.99+0.6.0"), BANNER.format("3.99+0.10.0"),
+                 "Corosync Cluster Engine, version '%s'\n\0Copyright (c) 2006-2021 Red Hat, Inc.\n")
+CONTROL = {fields["Package"]: fields for part in (TOP / "debian/control").read_text().split("\n\n")
+           if "Package" in (fields := dict(re.findall(r"^([\w-]+):\s*(.*(?:\n .*)*)", part, re.M)))}
+LIBRARIES = [name for name, fields in CONTROL.items() if fields.get("Section") == "libs"]
 
 
 class Scripts(unittest.TestCase):
@@ -41,6 +54,7 @@ class Scripts(unittest.TestCase):
         (self.root / "run/systemd/system").mkdir(parents=True)
         for name in "postinst", "prerm":
             self.script(name, (TOP / f"debian/corosync.{name}").read_text())
+        self.script("version-check", (TOP / "packaging/version-check").read_text())
         spec = (TOP / "packaging/corosync.spec").read_text().replace("%{_datadir}", "/usr/share")
         self.script("posttrans", "#!/bin/sh\n" + re.search(r"%posttrans\n(.*?)\n\n", spec, re.S)[1])
         self.script("usr/share/corosync/restart-check", re.sub(
@@ -102,7 +116,7 @@ class Scripts(unittest.TestCase):
     def test_a_refused_file_does_not(self):
         self.conf.write_text(BROKEN)
         for action in "configure", "abort-upgrade", "abort-deconfigure", "abort-remove":
-            self.assert_keeps(f"{self.conf}:11", "postinst", (action, "3.99+0.5.0-1"))
+            self.assert_keeps(f"{self.conf}:11", "postinst", (action, "3.99+0.6.0-1"))
         self.assertIn("complete the upgrade", self.said)
         self.assertNotIn("Corosync 3", self.said)
 
@@ -198,6 +212,176 @@ class Scripts(unittest.TestCase):
         self.assertEqual(self.calls("posttrans"), [STALE])
         self.conf.write_text(BROKEN)
         self.assert_keeps(self.conf, "posttrans")
+
+    def daemon_start(self, banner):
+        """Returns the pid of a process whose program has this text, and has been deleted."""
+        path = self.root / "corosync"
+        path.write_bytes(Path(shutil.which("cat")).read_bytes() + b"\0" + banner.encode() + b"\0")
+        path.chmod(0o755)
+        daemon = subprocess.Popen([path], stdin=subprocess.PIPE)
+        self.addCleanup(daemon.communicate)
+        path.unlink()
+        return daemon.pid
+
+    def refusal(self, word, **environment):
+        done = subprocess.run([self.root / "version-check", word], capture_output=True, text=True,
+                              env={"PATH": f"{self.root}/bin:{os.defpath}", **environment})
+        self.assertEqual(done.returncode, int(bool(done.stderr)), done.stderr)
+        return done.stderr
+
+    def test_a_daemon_before_0_6_0_is_not_restarted(self):
+        for banner in OLD_BANNERS:
+            self.unit(MainPID=self.daemon_start(banner))
+            self.assert_keeps("older than 0.6.0")
+            self.assert_keeps("older than 0.6.0", "posttrans")
+        for banner in OTHER_BANNERS:
+            self.unit(MainPID=self.daemon_start(banner))
+            self.assert_restarts()
+
+    def test_nothing_overrides_a_running_daemon_before_0_6_0(self):
+        self.program("bin/dpkg-query", "echo installed 3.99+0.6.0-1")
+        for banner in *OLD_BANNERS, *OTHER_BANNERS:
+            pid = self.daemon_start(banner)
+            for of_unit, of_file in (pid, ""), (0, pid):
+                self.program("bin/systemctl", f'[ "$SYSTEMD_OFFLINE" = 1 ] || echo {of_unit}')
+                self.write("run/corosync.pid", f"{of_file}\n")
+                for word in "upgrade", "2":
+                    said = self.refusal(word, SYSTEMD_OFFLINE="1", **OVERRIDE)
+                    self.assertEqual("is running on this node" in said, banner in OLD_BANNERS)
+                self.assertEqual(self.refusal("abort-upgrade"), "")
+
+    def test_rpm_judges_the_installed_daemon(self):
+        self.program("bin/systemctl", "echo 0")
+        for version in "0.1.0", "3.99+0.2.0", "3.99+0.5.0", "3.99+0.6.0", "3.99+0.10.0", "3.1.9":
+            self.program("usr/sbin/corosync", f'echo "{BANNER.format(version)}"')
+            self.assertEqual(f"Version {version} is installed" in self.refusal("2"),
+                             version in ("0.1.0", "3.99+0.2.0", "3.99+0.5.0"))
+            self.assertEqual(self.refusal("2", **OVERRIDE), "")
+        (self.root / "usr/sbin/corosync").unlink()
+        self.assertEqual(self.refusal("1"), "")
+
+    def test_each_rpm_package_makes_the_check(self):
+        spec = (TOP / "packaging/corosync.spec").read_text()
+        self.assertCountEqual(re.findall(r"^%pre(.*) -f packaging/version-check$", spec, re.M),
+                              re.findall(r"^%files(.*)", spec, re.M))
+
+
+@unittest.skipUnless(shutil.which("apt-get"), "apt is not installed.")
+class Installations(unittest.TestCase):
+    """The new stand-ins have the relations of debian/control, and the real preinst."""
+
+    NEW = "3.99+0.99.0-1"
+
+    @classmethod
+    def setUpClass(cls):
+        cls.top = Path(tempfile.mkdtemp())
+        cls.addClassCleanup(shutil.rmtree, cls.top)
+        cls.new = [cls.package(name, cls.NEW, cls.relations(name), "preinst",
+                               (TOP / "packaging/version-check").read_text())
+                   for name in ("corosync", *LIBRARIES)]
+
+    @classmethod
+    def relations(cls, name):
+        def ours(field):
+            entries = CONTROL[name].get(field, "").replace("${binary:Version}", cls.NEW).split(",")
+            return ", ".join(each.strip() for each in entries if re.match(r"\s*(lib|coro)", each))
+
+        return "".join(f"{field}: {ours(field)}\n" for field in ("Depends", "Breaks", "Conflicts")
+                       if ours(field))
+
+    @classmethod
+    def package(cls, name, version, relations, script, text):
+        tree = Path(tempfile.mkdtemp(dir=cls.top))
+        (tree / "DEBIAN").mkdir()
+        (tree / "DEBIAN").chmod(0o755)
+        (tree / "DEBIAN/control").write_text(
+            f"Package: {name}\nVersion: {version}\nArchitecture: all\n{relations}"
+            "Maintainer: none\nDescription: none\n")
+        (tree / "DEBIAN" / script).write_text(text)
+        (tree / "DEBIAN" / script).chmod(0o755)
+        (tree / f"{name}.version").write_text(version)
+        (tree / f"{name}.conf").touch()
+        (tree / "DEBIAN/conffiles").write_text(f"/{name}.conf\n")
+        subprocess.run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", tree, f"{tree}.deb"],
+                       check=True, stdout=subprocess.DEVNULL)
+        return f"{tree}.deb"
+
+    def system_make(self, version=None):
+        """The postinst of each release restarts the daemon, also after a failed upgrade."""
+        self.root = Path(tempfile.mkdtemp(dir=self.top))
+        for path in ("var/lib/dpkg", "var/cache/apt/archives/partial", "var/log/apt",
+                     "etc/apt/apt.conf.d", "etc/apt/preferences.d"):
+            (self.root / path).mkdir(parents=True)
+        (self.root / "var/lib/dpkg/status").touch()
+        self.dpkg = ["dpkg", f"--root={self.root}", f"--log={self.root}/log", "--force-not-root",
+                     "--force-script-chrootless", "--force-unsafe-io", "--force-bad-path"]
+        (self.root / "apt.conf").write_text(
+            f'Dir "{self.root}"; Dpkg::Use-Pty "false";\n'
+            + "".join(f'DPkg::Options:: "{option}";\n' for option in self.dpkg[1:]))
+        if version:
+            relations = f"Depends: libcorosync-common4 (= {version}), libcpg4\n"
+            self.assertTrue(self.succeeds(*self.dpkg, "--install", *(
+                self.package(name, version, relations * (name == "corosync"), "postinst",
+                             '#!/bin/sh\necho "$1" > "$DPKG_ROOT/$DPKG_MAINTSCRIPT_PACKAGE.ran"\n')
+                for name in ("corosync", "libcorosync-common4", "libcpg4", "libsam4"))))
+
+    def succeeds(self, *words, **environment):
+        done = subprocess.run(words, capture_output=True, text=True, timeout=100, env={
+            "PATH": os.environ["PATH"], "APT_CONFIG": f"{self.root}/apt.conf", **environment})
+        self.said = done.stdout + done.stderr
+        return done.returncode == 0
+
+    def apt_installs(self, **environment):
+        return self.succeeds("apt-get", "--yes", "--no-remove", "install", *self.new, **environment)
+
+    def dpkg_installs(self):
+        return self.succeeds(*self.dpkg, "--auto-deconfigure", "--install", *self.new)
+
+    def assert_has(self, version):
+        said, files = self.said, self.root.glob("*.version")
+        self.assertEqual({path.read_text() for path in files}, {version}, said)
+        self.succeeds("dpkg-query", f"--root={self.root}", "-Wf", "${db:Status-Status} ")
+        self.assertEqual(set(self.said.split()) - {"not-installed"}, {"installed"}, said)
+
+    def test_the_daemon_needs_0_6_0_of_all_libraries(self):
+        bounds = re.findall(r"(lib\S+) \((?:>=|<<) 3\.99\+0\.6\.0\)", self.relations("corosync"))
+        self.assertCountEqual([*bounds, "libcorosync-common4"], LIBRARIES)
+
+    def test_a_release_before_0_6_0_stays_as_it_is(self):
+        for version in TOO_OLD:
+            self.system_make(version)
+            for installs in self.apt_installs, self.dpkg_installs:
+                with self.subTest(version=version, tool=installs.__name__):
+                    self.assertFalse(installs())
+                    for text in f"Version {version} is installed", "to 0.6.0 first", *OVERRIDE:
+                        self.assertIn(text, self.said)
+                    self.assert_has(version)
+                    self.assertEqual((self.root / "corosync.ran").read_text(), "configure\n")
+
+    def test_a_private_build_before_0_6_0_stays_installed(self):
+        self.system_make(version := "3.99+0.5.0-1+mine1")
+        self.assertFalse(self.apt_installs())
+        self.assert_has(version)
+
+    def test_the_override_installs_all_packages(self):
+        self.system_make(TOO_OLD[-1])
+        self.assertFalse(self.apt_installs())
+        self.assertTrue(self.apt_installs(**OVERRIDE), self.said)
+        self.assert_has(self.NEW)
+
+    def test_other_versions_are_replaced(self):
+        for version in None, *NEW_ENOUGH:
+            for installs in self.apt_installs, self.dpkg_installs:
+                with self.subTest(version=version, tool=installs.__name__):
+                    self.system_make(version)
+                    self.assertTrue(installs(), self.said)
+                    self.assert_has(self.NEW)
+
+    def test_a_removed_version_does_not_count(self):
+        self.system_make(TOO_OLD[-1])
+        self.assertTrue(self.succeeds(*self.dpkg, "--remove", "corosync"))
+        self.assertTrue(self.apt_installs(), self.said)
+        self.assert_has(self.NEW)
 
 
 if __name__ == "__main__":
