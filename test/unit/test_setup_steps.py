@@ -15,6 +15,7 @@ sys.dont_write_bytecode = True
 PACKAGE = Path(__file__).resolve().parents[2] / "tools/setup/corosync_setup"
 sys.path.insert(0, str(PACKAGE.parent))
 from corosync_setup import Failure, main  # noqa: E402
+from corosync_setup.agent import versions  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.common.fencing import Fencing  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
@@ -68,6 +69,26 @@ def modules():
 
 def subclasses(base):
     return [each for child in base.__subclasses__() for each in (child, *subclasses(child))]
+
+
+class Versions(unittest.TestCase):
+    def too_old(self, running, installed):
+        def command(program, *words):
+            version = {"/proc/7/exe": running, "corosync": installed}.get(program, "")
+            if version is None:
+                raise FileNotFoundError
+            return MagicMock(stdout=f"Corosync Cluster Engine, version '{version}'\n"
+                             if version else "7\n")
+
+        with patch.object(versions, "command", command):
+            return versions.too_old()
+
+    def test_only_our_releases_before_0_6_0_are_too_old(self):
+        for version in "3.1.7", "3.99+0.6.0", "3.99+0.10.0", "3.99+1.2.0", None:
+            self.assertEqual(self.too_old(version, version), "")
+        for version, number in ("0.1.0", "0.1.0"), ("3.99+0.5.0", "0.5.0"):
+            self.assertEqual(self.too_old(version, "3.99+0.6.0"), f"runs corosync {number}")
+            self.assertEqual(self.too_old(None, version), f"has corosync {number} installed")
 
 
 class Structure(unittest.TestCase):

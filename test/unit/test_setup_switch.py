@@ -59,7 +59,7 @@ class Node:
         self.running = self.installed = side
         self.is_up = self.manages = self.has_score = True
         self.is_stored = self.is_diverted = False
-        self.journal, self.boot = None, "first"
+        self.journal, self.boot, self.too_old = None, "first", ""
         self.faults, self.back_obstacles, self.unmanaged = [], [], list
 
     def send(self, request, *arguments):
@@ -85,7 +85,7 @@ class Node:
 
     def facts_do(self):
         return {"journal": self.journal, "running": self.running, "boot": self.boot,
-                "version": VERSIONS[self.installed], "obstacles": [],
+                "version": VERSIONS[self.installed], "obstacles": [], "too_old": self.too_old,
                 "has_daemon": bool(self.running), "back_obstacles": self.back_obstacles}
 
     def unmanaged_do(self, units):
@@ -298,6 +298,14 @@ class Steps(unittest.TestCase):
                                   for node in world.nodes],
                                  [(goal, goal, state != "stopped", None) for state in states])
                 self.assertEqual(world.maintenance, "false")
+
+    def test_no_daemon_starts_beside_one_before_0_6_0(self):
+        world = World(THEIRS)
+        node = world.nodes[1]
+        node.running, node.installed, node.too_old = OURS, OURS, "runs corosync 0.5.0"
+        self.assertRegex(world.switch(OURS), "(?s)failed: n2 runs corosync 0.5.0.*0.6.0 first")
+        self.assertEqual([node.installed for node in world.nodes], [THEIRS, OURS, THEIRS])
+        self.assertIn("All nodes run", world.switch(THEIRS))
 
     def test_times_of_sbd(self):
         for watchdog_s, wait_ms, side in (15, 20000, THEIRS), (4, 9000, THEIRS), (5, 10000, OURS):

@@ -65,6 +65,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/uidgid.py \
 	tools/setup/corosync_setup/agent/units.py \
 	tools/setup/corosync_setup/agent/upgrade.py \
+	tools/setup/corosync_setup/agent/versions.py \
 	tools/setup/corosync_setup/agent/witness.py \
 	tools/setup/corosync_setup/agent/workload.py
 

@@ -36,10 +36,11 @@ State = tuple[list[int], bool]      # the members, and whether they have quorum
 class Cluster:
     """The nodes that the file of this machine lists."""
 
-    def __init__(self, options: Options, first: Settings | None = None, leaver: str = "") -> None:
+    def __init__(self, options: Options, first: Settings | None = None, leaver: str = "",
+                 local: Host | None = None) -> None:
         """With a first file, the cluster does not exist yet.  `leaver` is about to be removed."""
         self.options, self.is_new = options, first is not None
-        self.local = first.host if first else options.connect(socket.gethostname())
+        self.local = first.host if first else local or options.connect(socket.gethostname())
         self.own = first or _leaver_file(self.local, leaver) or _own_file(self.local)
         self.states: dict[int, State] = {}      # as last seen
         self.hosts: dict[int, Host] = {}
@@ -79,9 +80,14 @@ class Cluster:
         return hosts[node.id]
 
     def connect(self, but: Node | None = None) -> Cluster:
+        return self.hosts_reach(but).files_read()
+
+    def hosts_reach(self, but: Node | None = None) -> Cluster:
         """Nodes that are down become `absent`."""
-        nodes = [node for node in self.own.nodes if node != but]
-        self.hosts = self._reach_all(nodes)
+        self.hosts = self._reach_all([node for node in self.own.nodes if node != but])
+        return self
+
+    def files_read(self) -> Cluster:
         for host in self.hosts.values():
             if host.text is None:
                 raise Failure(f"{host.name} has no corosync.conf. Add it again, or remove it.")
@@ -93,7 +99,7 @@ class Cluster:
                 remedy = "" if isinstance(error, Denied) else " Repair ssh, or stop corosync there."
                 raise Refusal(Check.UNREACHABLE_MEMBER, f"{error}\n{node.names[0]} is a member, so "
                               f"the command must reach it.{remedy}")
-        self._denials_note(nodes)
+        self._denials_note(self.absent)
         return self
 
     def gather(self, nodes: list[Node]) -> dict[int, Host]:

@@ -21,11 +21,11 @@ from typing import Any, Callable, Iterator, Mapping
 
 from .. import Failure, Places
 from ..common import probe
-from ..common.checks import Check, Refusal
+from ..common.checks import Check, Refusal, old_version_refusal
 from ..common.edit import COMMENT, Text
 from ..common.programs import command
 from ..common.protocol import SILENCE_S
-from . import remarks
+from . import remarks, versions
 from .fallback_ids import ids_of_names
 from .files import Owner, file_read, file_write, owner_of, text_bytes, text_read
 
@@ -119,6 +119,14 @@ def _key_owner(file: Path) -> Owner | None:
     return old._replace(uid=_daemon_uid())
 
 
+def proxmox_refuse() -> None:
+    # A look at that directory itself would hang or fail with pmxcfs.
+    if "pve" in os.listdir("/etc"):
+        raise Refusal(Check.PROXMOX,
+                      "This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
+                      "Use pvecm.")
+
+
 class Agent:
     def __init__(self, places: Places, connection: list[str]) -> None:
         os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}:/usr/sbin:/usr/local/sbin"
@@ -149,15 +157,17 @@ class Agent:
         self.silence_s = silence_s
 
     def begin(self) -> dict[str, object]:
-        # A look at that directory itself would hang or fail with pmxcfs.
-        if "pve" in os.listdir("/etc"):
-            raise Refusal(Check.PROXMOX,
-                          "This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
-                          "Use pvecm.")
+        proxmox_refuse()
         return self.enter()
 
     def enter(self) -> dict[str, object]:
         """A command that greets so must leave the files of Proxmox alone."""
+        if old := versions.too_old():
+            raise old_version_refusal([f"This machine {old}."])
+        return self.take()
+
+    def take(self) -> dict[str, object]:
+        """Locks the host, whichever version it has."""
         if self.directory.is_dir():
             self.lock()
         return {**self.look(), "lacks_package": not shutil.which("corosync-setup")}

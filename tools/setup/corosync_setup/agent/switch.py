@@ -20,7 +20,7 @@ from ..common.programs import command, must
 from ..common.protocol import SILENCE_S
 from ..common.sides import OURS, PACEMAKER, THEIRS, side_of
 from ..common.waiting import until
-from . import debs, libraries, obstacles, remarks
+from . import debs, libraries, obstacles, remarks, versions
 from .core import Agent, Requests
 from .obstacles import read, show
 from .store import Store
@@ -227,7 +227,7 @@ class Switcher:
                 "version": debs.installed()["corosync"][0],
                 "boot": read(Path("/proc/sys/kernel/random/boot_id")),
                 "obstacles": list(obstacles.of_node(self.store.root)),
-                "back_obstacles": _back_obstacles()}
+                "too_old": versions.too_old(), "back_obstacles": _back_obstacles()}
 
     def state(self) -> tuple[str | None, bool]:
         """Returns the side that runs with its own files, and whether Pacemaker runs."""

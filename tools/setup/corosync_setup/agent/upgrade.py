@@ -14,22 +14,24 @@ from .. import Failure
 from ..common.checks import Check, Refusal
 from ..common.programs import command_within, must
 from ..common.sides import OURS, side_of
-from . import debs, obstacles
-from .core import Agent, Requests
+from . import debs, obstacles, versions
+from .core import Agent, Requests, proxmox_refuse
 from .store import Store
 
 # dpkg is never cut short.  Its scripts restart nothing while systemctl is offline.
 QUIET = {"SYSTEMD_OFFLINE": "1", "DEBIAN_FRONTEND": "noninteractive"}
+# With this, the packages replace a version before 0.6.0.
+ALL_STOPPED = {"COROSYNC_ALL_NODES_STOPPED": "yes"}
 
 
 class Upgrader:
     def __init__(self) -> None:
         self.words: list[str] = []
 
-    def _apt(self, *options: str) -> None:
+    def _apt(self, *options: str, **environment: str) -> None:
         done = command_within(None, "apt-get", "--yes", "--no-remove", "--no-install-recommends",
                               *options, "--option=Dpkg::Options::=--force-confold", *self.words,
-                              **QUIET)
+                              **QUIET, **environment)
         if done.returncode != 0:
             raise Failure("apt cannot install the packages:\n"
                           + (done.stdout + done.stderr).strip())
@@ -60,15 +62,27 @@ class Upgrader:
         return version, any(present[name] != (version, "ii") for name in offered) or (
             os.path.exists(program) and os.readlink(program).endswith(" (deleted)"))
 
-    def install(self) -> None:
+    def install(self, all_are_stopped: bool = False) -> None:
         """After a power failure within dpkg, apt demands that dpkg first completes what it can."""
         if any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
             command_within(None, "dpkg", "--force-confold", "--configure", "--pending", **QUIET)
-        self._apt()
+        self._apt(**ALL_STOPPED if all_are_stopped else {})
         must("systemctl", "daemon-reload")
         Store(Path("/")).upgraded(self.given)
 
 
+def _is_stopped(agent: Agent) -> bool:
+    """A daemon may also run outside systemd, and Pacemaker's start would start the daemon."""
+    states = obstacles.show("corosync", "ActiveState") + obstacles.show("pacemaker", "ActiveState")
+    return {*states} <= {"inactive", "failed"} and not agent.joined()
+
+
 def requests(agent: Agent) -> Requests:
+    def begin() -> dict[str, object]:
+        proxmox_refuse()
+        return agent.take()
+
     node = Upgrader()
-    return {"upgrade_plan": node.plan, "upgrade_install": node.install}
+    return {"upgrade_begin": begin, "upgrade_too_old": versions.too_old,
+            "upgrade_is_stopped": lambda: _is_stopped(agent),
+            "upgrade_plan": node.plan, "upgrade_install": node.install}

@@ -108,6 +108,8 @@ class Check(Enum):
     LOST_VOTES = FINAL, {"add", "device", "link", "set"}, "The new votes would cost quorum."
     CONCURRENT_COMMAND = FINAL, ALL, "Another command is at work on a host."
     PROXMOX = FINAL, ALL - {"switch", "witness"}, "A host is a node of Proxmox."
+    OLD_VERSION = FINAL, ALL, (
+        "A host runs or has a version before 0.6.0, unless upgrade finds all nodes stopped.")
     SHARED_MACHINE = FINAL, ALL - {"init", "switch"}, "Two nodes share a machine."
     NO_NODE_LIST = FINAL, {"add", "device", "link", "remove", "switch", "witness"}, (
         "The cluster has no node list.")
@@ -157,6 +159,15 @@ class Refusal(Failure):
     def __init__(self, check: Check, text: str) -> None:
         assert not check.is_overridable or offer(check) in text
         super().__init__(text)
+
+
+def old_version_refusal(findings: list[str]) -> Refusal:
+    return Refusal(Check.OLD_VERSION, "\n".join([
+        *findings,
+        "This version refuses nodes before 0.6.0, so the cluster would split, and Pacemaker would "
+        "fence nodes. Nothing was changed.",
+        "Upgrade to 0.6.0 first, with the corosync-setup of that version. Or stop Pacemaker and "
+        "corosync on all nodes, and then run 'corosync-setup upgrade' of this version."]))
 
 
 @contextmanager

@@ -13,7 +13,7 @@ from typing import Any
 
 from .. import Failure
 from ..cluster import dangers_check, keys_read, survey
-from ..common.checks import Check, Refusal, offer
+from ..common.checks import Check, Refusal, old_version_refusal, offer
 from ..common.cib import transient_attributes
 from ..common.fencing import Fencing
 from ..common.sides import HOME, OTHER, OURS, THEIRS, TITLES, side_of
@@ -163,6 +163,11 @@ class Survey:
         return Settings(host, host.text or "", host.call("switch_keys"))
 
     def _obstacles_refuse(self) -> None:
+        # A node that has our packages already would keep its version.
+        old = [f"{host.name} {facts['too_old']}." for host, facts in self.facts.items()
+               if facts["too_old"]]
+        if old and self.goal == OURS:
+            raise old_version_refusal(old)
         _refuse([reason for host, facts in self.facts.items()
                  for reason in _obstacles(host, facts, self.goal)])
 

@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Finds a daemon that is too old for one ring with this version."""
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+from ..common.programs import command
+from ..common.questions import PID
+
+# The first release prints its number without the prefix 3.99+.  No other Corosync begins with 0.
+TOO_OLD = re.compile(r"version '(?:3\.99\+)?(0\.[1-5]\.[^']*)'")
+
+
+def too_old() -> str:
+    """Returns a phrase such as "runs corosync 0.5.0", or nothing if the host is new enough.
+
+    The two versions differ if the daemon was not restarted after an installation.
+    """
+    pid = command(*PID.split()).stdout.strip()
+    for program, phrase in ((f"/proc/{pid}/exe", "runs corosync {}"),
+                            ("corosync", "has corosync {} installed")):
+        with suppress(OSError):
+            if found := TOO_OLD.search(command(program, "-v").stdout):
+                return phrase.format(found[1])
+    return ""
