@@ -12,8 +12,7 @@ voters_survive(struct voters *voters, const struct process *victim)
 
 	EACH(p)
 		if (p != victim && p->alive && !closes(p))
-			weight += NEW_OR_RELEASED(voters_weight_of(voters, p->core.settings.id),
-			    voters_find(voters, p->core.settings.id) != NULL);
+			weight += voters_weight_of(voters, p->core.settings.id);
 	return voters->count == 0 || voters_are_majority(voters, weight);
 }
 
@@ -182,7 +181,7 @@ fault_make(void)
 		stranger_send(p);
 	} else if (kind >= 20 && p->alive && p->on_disk) {
 		disk_fault_make(p);
-	} else if (kind >= 16 && p->alive && !p->old) {
+	} else if (kind >= 16 && p->alive) {
 		program_fault_make(p);
 	}
 }

@@ -177,48 +177,21 @@ group_leave(struct process *p)
 	p->back_ns = some_time_ns();
 }
 
-static uint64_t
-flags_make_old(uint64_t flags, const struct process *p)
+void
+message_make_older(uint8_t *message, size_t len)
 {
-	const uint64_t first_unknown = p->old ? HELLO_MODERN : p->lacks_lineage ? 2 * HELLO_SURE
-	    : NEW_OR_RELEASED(HELLO_NODES, 0);
-
-	return (flags & (first_unknown - 1)) | (run.each_node ? HELLO_EACH_NODE : 0u);
-}
-
-size_t
-message_make_old(uint8_t *message, size_t len, const struct process *p)
-{
-	const bool is_first = p->old;
-	struct reader body = { message, len }, whole;
-	struct wire_transfer want;
-	struct wire_preface preface;
+	struct reader body = { message, len };
 	struct wire_hello says;
 	struct wire_head head;
 
-	if (!p->lacks_nodes || !wire_get(&body, &head, sizeof head))
-		return len;
-	whole = body;
+	if (!wire_get(&body, &head, sizeof head))
+		return;
 	if (head.type == WIRE_ROUND) {
-		head.ack = is_first ? 0 : head.ack;
-		head.echo = head.ack != 0 || !p->lacks_lineage ? head.echo : 0;
 		head.opener = 0;
 		(void) wire_put(message, &head, sizeof head);
 	} else if (head.type == WIRE_HELLO && wire_get(&body, &says, sizeof says)) {
-		says.flags = flags_make_old(says.flags, p);
+		says.flags &= HELLO_NODES - 1;
+		says.flags |= run.each_node ? HELLO_EACH_NODE : 0u;
 		(void) wire_put(message + sizeof head, &says, sizeof says);
-	} else if (head.type == WIRE_WANT && is_first && wire_get(&body, &want, sizeof want)) {
-		want.total = 0;
-		(void) wire_put(message + sizeof head, &want, sizeof want);
 	}
-	if (!p->lacks_lineage)
-		return len;
-	if (head.type != WIRE_ACK || !wire_get(&body, &preface.kind, sizeof preface.kind))
-		return len;
-	if (is_first || preface.kind > NOTE_DIGEST)
-		return sizeof head;
-	if (preface.kind == NOTE_PREFACE && wire_get(&whole, &preface, sizeof preface))
-		return sizeof head + sizeof preface + (size_t) preface.voter_count
-		    * sizeof(uint64_t);
-	return len;
 }

@@ -112,7 +112,7 @@ round_observe(const struct process *p)
 		*order = (struct order) { .origin = origin };
 	}
 	order->at_ns = run.now_ns;
-	if (restores || NEW_OR_RELEASED(core->restart == RESTART_OWN, false)) {
+	if (restores || core->restart == RESTART_OWN) {
 		order->naming |= 1u << p->node;
 		order->state[p->node] = log_state(p);
 	}
@@ -136,7 +136,7 @@ admission_observe(const struct process *p)
 	const uint32_t recorded = run.node_history[p->node];
 	struct order *order = order_find(round_origin(&core->round));
 	const bool is_admitted = core->view.active && !core->view.synced
-	    && NEW_OR_RELEASED(core->node_history, recorded) != recorded;
+	    && core->node_history != recorded;
 
 	if (order != NULL && is_admitted)
 		order->has_begun = true;
@@ -353,7 +353,7 @@ static void
 ledger_add(const struct core *core, const struct fact *fact)
 {
 	const struct acknowledgement *next = &(struct acknowledgement) { *fact, core->origin,
-	    NEW_OR_RELEASED(core->lineage.restored != 0 ? core->lineage.replaced : 0, 0),
+	    core->lineage.restored != 0 ? core->lineage.replaced : 0,
 	    core->start == REPLICA_START_OPERATOR };
 
 	CHECKED("an acknowledged request stays");

@@ -304,9 +304,8 @@ restore_episode(void)
 		outcome = restore_outcome(survey(witness), &taker);
 	}
 	require(replicas_recover(REPAIR_STEPS), "restore: the majority does not go on");
-	require(NEW_OR_RELEASED(outcome == (witness->core.origin == episode.origin
-	    ? RESTORED_NOTHING : RESTORED_BACKUP), true), "restore: the tool names the wrong "
-	    "state");
+	require(outcome == (witness->core.origin == episode.origin
+	    ? RESTORED_NOTHING : RESTORED_BACKUP), "restore: the tool names the wrong state");
 	victim->back_ns = 0;
 	/* A replica that was killed before its answer has not taken part, and keeps its state. */
 	if (witness->core.origin != episode.origin
@@ -432,7 +431,7 @@ static const struct promise {
 	{ "restore", restore_episode, false }, { "restore", restore_episode, false },
 	{ "disks", disks_episode, true }, { "donors", donors_episode, false },
 	{ "compaction", compaction_episode, true }, { "rot", rot_episode, true },
-	{ "crash", NEW_OR_RELEASED(crash_episode, rot_episode), true },
+	{ "crash", crash_episode, true },
 };
 #define PROMISE_KINDS	(sizeof promises / sizeof promises[0])
 
@@ -540,7 +539,6 @@ episode_end(void)
 	episode_begin(processes);
 }
 
-#ifdef WIRE_RUNS
 /* Five of 13 seeds end with a trial, so that it meets whatever the mistakes have left behind. */
 static void
 trial_run(uint64_t seed)
@@ -559,7 +557,6 @@ trial_run(uint64_t seed)
 			trials[i].run();
 	}
 }
-#endif
 
 const char *
 seed_run(const char *name, uint64_t seed, bool tracing)
@@ -598,7 +595,7 @@ seed_run(const char *name, uint64_t seed, bool tracing)
 			episode_run();
 		episode_end();
 	}
-	NEW_OR_RELEASED(trial_run(seed), (void) 0);
+	trial_run(seed);
 	if (run.failure == NULL)
 		run.failure = losses_history_check();
 	EACH(p) {

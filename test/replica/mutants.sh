@@ -120,7 +120,7 @@ mutant - "each half of the voters is a quorum" "halves" voters \
 mutant - "a snapshot hides the failure of a command" "failed donors" requests \
     'core->offer.snapshot.failed = core->failed != 0;' ''
 mutant - "a late rival stops at once" "rivals" view \
-    'core->is_rival && asks_again' 'false'
+    'core->is_rival && !answered' 'false'
 mutant - "the runs behind the last meeting are dropped" "a fork" lineage \
     'run[0].end < lineage->met ? 0 : WIRE_RUNS / 2' '0'
 mutant - "a term is promised twice" "a promised term" round \
@@ -143,6 +143,13 @@ mutant - "a replica that restores is chosen as the leader" "a new replica does n
     ' || restores' ''
 mutant - "a chosen replica drops entries that another has committed" "a choice among rivals" round \
     'rivals_vouch(core);' ''
+mutant - "a round ends during the wait beside an older replica" "an older replica" round \
+    'round->pause_ns != 0 || !election' '!election'
+mutant - "the round of an older replica goes on after the wait" "an older replica" round \
+    '	round_end(&core->round);
+	core->round.pause_ns = 0;' 'core->round.pause_ns = 0;'
+mutant - "the CLOSE of an older replica is ignored" "an older replica" round \
+    'else if (is_older_close(round, head))' 'else if (false)'
 
 driver=disputes
 mutant - "an outvoted replica gives its snapshot" \
@@ -211,7 +218,7 @@ mutant 1 "an idle leader is not watched" "hang" health \
     'has_lasted(health, health->probe_ns, limit_ns)' 'false'
 unset REPLICA_MISTAKE
 mutant 17 "a restore waits for all replicas" "restore" view \
-    '&& view->lineage.restored != 0 &&' '&& false &&'
+    '(view->lineage.restored != 0 &&' '(false &&'
 mutant 106 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
@@ -222,7 +229,7 @@ mutant 19 "a restart goes on from the first answer" "loss" election \
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
 mutant 24 "the end of one replica makes a restart necessary" "progress" election \
-    'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules)' \
+    'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state))' \
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
 lost="one order|once|sender's order|nodes"
@@ -264,8 +271,8 @@ mutant 2 "an absent node loses its slot to a second replica" "nodes" election \
 mutant 34 "half of the nodes win a tie" "nodes" voters \
     'return 2 * nodes.count > voters->weighted_nodes;' 'return true;'
 REPLICA_KIND=1
-mutant 94 "an older replica blocks weighted voters" "progress" round \
-    '!round->rules->nodes && round_elects_weighted(core)' 'false'
+mutant 1 "a replica ignores one before 0.5.0" "older" round \
+    '(says.flags & HELLO_PROTOCOL) != HELLO_PROTOCOL' 'false'
 unset REPLICA_NODES
 REPLICA_LARGE=yes
 REPLICA_KIND=0
@@ -284,7 +291,7 @@ mutant 6 "a slow sender waits for its own program" "service" backlog \
 mutant 1 "a slow majority counts as behind" "harm" backlog \
     'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
 mutant 6 "a replica behind the majority keeps the lead" "report" backlog \
-    'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
+    'backlog->yields = backlog->behind.lasts' 'backlog->yields = false'
 mutant 6 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
 mutant 6 "an old backlog stops all commands" "service" backlog \

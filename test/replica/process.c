@@ -93,21 +93,7 @@ snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
 bool
 closes(const struct process *p)
 {
-	return NEW_OR_RELEASED(p->core.close.state != CLOSE_NONE, p->core.close.begun);
-}
-
-/* By its rules closed replicas are lost, so it needs a majority of others. */
-static bool
-old_one_may_start(void)
-{
-	EACH(p) {
-		const struct voters *voters = &p->core.electorate.set[NEW];
-
-		if (p->alive && (closes(p)
-		    || (p->core.origin != 0 && 2 * voters->count <= voters->size)))
-			return false;
-	}
-	return true;
+	return p->core.close.state != CLOSE_NONE;
 }
 
 /* The power may fail again during the start. */
@@ -134,7 +120,6 @@ directory_load(struct process *p, const struct core_settings *settings)
 static void
 process_start(struct process *p)
 {
-	const bool old = run.kind == WITH_OLD && below(3) == 0 && old_one_may_start();
 	const bool on_disk = p->on_disk || run.kind == ON_DISK
 	    || (run.kind == TO_DISK && (p->id != 0 || below(2) == 0));
 	struct core_settings settings = { .id = 1 + below(NEVER),
@@ -142,18 +127,21 @@ process_start(struct process *p)
 	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0,
 	    .piece_bytes = (size_t) most(256u << below(5), run.piece_bytes),
 	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
-	    .durable = on_disk, .digests = !old && run.watcher == NULL,
+	    .durable = on_disk, .digests = run.watcher == NULL,
+	    .waits_if_lost = run.waits_if_lost, .dispute_keep_bytes = 128u << 20,
 	    .snapshot_resize = memory_resize, .snapshot_peek = snapshot_peek,
 	    .snapshot_alloc = memory_take, .snapshot_free = memory_free };
 
-	NEW_OR_RELEASED(settings.waits_if_lost = run.waits_if_lost, (void) 0);
-	NEW_OR_RELEASED(settings.dispute_keep_bytes = 128u << 20, (void) 0);
 	if (run.lease_ns != 0)
 		settings.lease_ns = run.lease_ns;
+	/* Its upgrade would lose a voter without a directory, so that one must not be a founder. */
+	p->is_older = run.downgrades && (on_disk || run.founded) && below(4) == 0;
+	/* The last release follows the rules of 0.4.0 when it gets only such messages, and may then
+	 * vote.  With the present code, an older replica only answers. */
+	p->is_released = HAS_RELEASE && (p->is_older ? on_disk : settings.id % 2 == 0);
+	if (p->is_released)
+		REACHED("a replica runs the code of the last release");
 	core_init(&p->core, &settings);
-	p->old = old;
-	p->lacks_lineage = old || (run.kind == WITH_OLD && below(3) == 0);
-	p->lacks_nodes = p->lacks_lineage || (run.downgrades && below(4) == 0);
 	p->on_disk = on_disk;
 	if (on_disk)
 		directory_load(p, &settings);
@@ -216,7 +204,7 @@ disk_step(struct process *p)
 		p->wake_ns = 0;
 	}
 	if (p->store.error == -ESTALE && p->writing == DISK_IDLE && p->core.origin != 0)
-		NEW_OR_RELEASED(store_vanish(&p->core), (void) 0);
+		store_vanish(&p->core);
 	else if (p->store.error == -ESTALE && p->writing == DISK_IDLE)
 		process_end(p);
 	else if (p->disk.failed && below(2) == 0)
@@ -274,7 +262,7 @@ lead_give_up(struct process *p, bool waits)
 {
 	p->steps_down = true;
 	if (!waits)
-		NEW_OR_RELEASED(core_notice_waive(&p->core), (void) 0);
+		core_notice_waive(&p->core);
 	if (!waits || p->lead == LEAD_NONE)
 		lead_end(p);
 	p->wake_ns = 0;
@@ -286,7 +274,7 @@ job_end(struct process *p)
 	if (p->job.kind == JOB_CHANGED && p->lead == LEAD_ENDING)
 		lead_end(p);
 	if (p->job.kind == JOB_CHANGED)
-		NEW_OR_RELEASED(core_changed_took(&p->core, p->changed_ns, clock_of(p)), (void) 0);
+		core_changed_took(&p->core, p->changed_ns, clock_of(p));
 	core_job_end(&p->core, &p->job, job_fails(p));
 }
 
@@ -306,7 +294,7 @@ job_begin(struct process *p)
 		p->making = true;
 		p->made_ns = p->snapshot_ns != 0 ? run.now_ns + p->snapshot_ns
 		    : below(2) == 0 ? some_time_ns() : 0;
-		NEW_OR_RELEASED(p->core.offer.in_callback = p->snapshot_ns != 0, (void) 0);
+		p->core.offer.in_callback = p->snapshot_ns != 0;
 	} else if (job->kind == JOB_RESTORE) {
 		const bool is_whole = job->len == STATE_COPIES * sizeof p->object
 		    || job->len == state_bytes();
@@ -403,7 +391,7 @@ program_step(struct process *p)
 		for (size_t i = 0; i < state_bytes() / sizeof *copies; i++)
 			copies[i] = p->snapshot;
 		core_snapshot_made(&p->core, copies, state_bytes(), clock_of(p));
-		NEW_OR_RELEASED(p->core.offer.in_callback = false, (void) 0);
+		p->core.offer.in_callback = false;
 		p->making = false;
 		busy = true;
 	}
@@ -413,7 +401,7 @@ program_step(struct process *p)
 	if (run.now_ns < p->slow_ns || is_blocked(p))
 		return busy;
 	if (p->in_job && job_is_slow(p))
-		NEW_OR_RELEASED(core_worked(&p->core, 1, p->apply_ns), (void) 0);
+		core_worked(&p->core, 1, p->apply_ns);
 	if (p->in_job)
 		job_end(p);
 	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
@@ -441,15 +429,14 @@ program_step(struct process *p)
 	return requests_make(p) || busy;
 }
 
-/* Beside old replicas a closed one counts as lost.  Spares might begin anew. */
+/* Spares might begin anew. */
 bool
 process_may_close(const struct process *p)
 {
-	return (run.kind != WITH_OLD && !run.loses_majority && run.process_count == run.count
-	    && run.count > 1) || process_may_end(p);
+	return (!run.loses_majority && run.process_count == run.count && run.count > 1)
+	    || process_may_end(p);
 }
 
-#ifdef WIRE_RUNS
 /* Before it ends, the library lets changed() run and writes what is left, unless the disk hangs. */
 static bool
 close_has_work(const struct process *p)
@@ -460,17 +447,16 @@ close_has_work(const struct process *p)
 
 	return p->core.lease.awaits_notice || (is_unsynced && can_sync);
 }
-#endif
 
 /* The program waits until it may leave without a loss, so no close may need an operator.  An empty
  * founder that goes away unnoticed is lost for the first start. */
 static void
 close_observe(struct process *p)
 {
-	NEW_OR_RELEASED(p->core.close.state = close_is_leaving(&p->core) ? CLOSE_LEAVING
-	    : CLOSE_BEGUN, p->core.close.done = false);
+	p->core.close.state = close_is_leaving(&p->core) ? CLOSE_LEAVING
+	    : CLOSE_BEGUN;
 	p->wake_ns = 0;
-	if (NEW_OR_RELEASED(close_has_work(p), false))
+	if (close_has_work(p))
 		return;
 	if (p->core.close.result != REPLICA_CLOSED_KEPT || !process_may_close(p)
 	    || (!run.founded && p->core.origin == 0
@@ -505,11 +491,11 @@ process_observe(struct process *p)
 	if (run.watcher != NULL && !run.watcher->observe(p))
 		return;
 	if (!core->stopped) {
-		if (NEW_OR_RELEASED(core_has_closed(core), core->close.done))
+		if (core_has_closed(core))
 			close_observe(p);
 		return;
 	}
-	if (run.has_absences && !core->view.synced && NEW_OR_RELEASED(core->holds, false)) {
+	if (run.has_absences && !core->view.synced && core->holds) {
 		if (p->joined && EXCUSED("a replica keeps its side of a dispute"))
 			group_leave(p);
 		p->back_ns = NEVER;
@@ -527,22 +513,42 @@ process_observe(struct process *p)
 	process_end(p);
 }
 
+/* The last release does not wait. */
+static void
+older_check(const struct process *p, const struct event *event)
+{
+	struct reader message = { event->data, event->len };
+	struct wire_head head;
+	struct wire_hello says;
+
+	if (!wire_get(&message, &head, sizeof head) || !wire_get(&message, &says, sizeof says))
+		return;
+	if (head.type != WIRE_HELLO || (says.flags & HELLO_NODES) != 0)
+		return;
+	if (p->core.stopped || p->core.member_count == 0 || p->is_released)
+		return;
+	CHECKED("a replica waits beside one before 0.5.0, and says why");
+	if (p->core.view.active || strstr(p->core.why_waiting, "older than 0.5.0") == NULL)
+		run.failure = "older: a replica does not wait beside one before 0.5.0";
+}
+
 static void
 message_deliver(struct process *p, const struct event *event)
 {
 	static uint8_t copy[WIRE_BYTES_MAX];
 
 	memcpy(copy, event->data, event->len);
-	core_deliver(&p->core, processes[event->sender].node + 1, event->sender, copy,
-	    message_make_old(copy, event->len, p), clock_of(p));
+	if (p->is_older)
+		message_make_older(copy, event->len);
+	core_deliver(&p->core, processes[event->sender].node + 1, event->sender, copy, event->len,
+	    clock_of(p));
+	older_check(p, event);
 }
 
-#ifdef WIRE_RUNS
 static void
 history_read(struct process *p)
 {
-	core_node_history(&p->core, !p->lacks_nodes, run.node_history[p->node],
-	    ~p->core.run_id);
+	core_node_history(&p->core, !p->is_older, run.node_history[p->node], ~p->core.run_id);
 }
 
 /* The daemon takes a few steps for its disk.  A replica that stops has sent its request before. */
@@ -557,7 +563,6 @@ history_record(struct process *p)
 	core_marked(&p->core);
 	p->wake_ns = 0;
 }
-#endif
 
 /* The protocol runs only when something has happened or when it has asked for that. */
 static void
@@ -574,10 +579,10 @@ process_step(struct process *p)
 		if (run.watcher == NULL)
 			p->is_marked = run.waits_if_lost && run.node_logged[p->node] > 0;
 		p->core.witness |= p->is_marked;
-		NEW_OR_RELEASED(history_read(p), (void) 0);
-		/* Older libraries lack TRAIT_BY_NODES.  message_make_old() adds their flag. */
+		history_read(p);
+		/* Older libraries lack TRAIT_BY_NODES.  message_make_older() adds their flag. */
 		core_connected(&p->core, p->node + 1, p->alone ? 1 : run.count,
-		    run.each_node && !p->lacks_nodes);
+		    run.each_node && !p->is_older);
 		ring_change(p->ring, run.now_ns);
 	}
 	if (!p->alive || run.now_ns < p->paused_ns)
@@ -594,12 +599,13 @@ process_step(struct process *p)
 			message_deliver(p, event);
 		core_cluster(&p->core, event->whole);
 	}
-	NEW_OR_RELEASED(history_record(p), (void) 0);
+	history_record(p);
 	if ((!program_step(p) && !busy) || !p->alive)
 		return;
 	p->wake_ns = real_time(p, core_tick(&p->core, clock_of(p)));
 	while ((len = core_output(&p->core, arena + run.arena_used, clock_of(p))) > 0) {
-		len = message_make_old(arena + run.arena_used, len, p);
+		if (p->is_older)
+			message_make_older(arena + run.arena_used, len);
 		queue_add(&p->out, (struct event) { .sender = (uint32_t) (p - processes),
 		    .len = (uint32_t) len, .data = arena_take(len) });
 	}

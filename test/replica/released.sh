@@ -2,48 +2,123 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Builds the simulator with an operator around the protocol of the release 331babee.  It must find
-# the faults that this release is known to have.
+# Runs both simulators with replicas of the last release among the present ones.  At each start a
+# program gets either code by chance, so directories are upgraded and downgraded too.
+#
+#	released.sh				a few seeds of both
+#	released.sh sim|mistakes ARGUMENT...	that simulator with these arguments
 set -u
+release=a20f7210
 top=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 . "$top/test/support/check.sh"
 
-if ! git -C "$top" archive 331babee lib/replica 2> /dev/null | tar -x -C "$work" 2> /dev/null; then
+mkdir -p "$work/source" "$work/shared/lib/replica/core" "$work/shared/lib/replica/disk" \
+    "$work/released" "$work/present" "$work/sim" "$work/mistakes" || exit 99
+if ! git -C "$top" archive $release lib/replica include 2> /dev/null |
+    tar -x -C "$work/source" 2> /dev/null; then
 	echo "1..0 # SKIP The source tree has no history."
 	exit 77
 fi
-# That release has all its headers in one folder.
-ln -s . "$work/lib/replica/core" && ln -s . "$work/lib/replica/disk" || exit 99
-set --
-for name in answers check close core durable election fetch hello journal lease load log offer \
-    requests round skip status store view; do
-	set -- "$@" "$work/lib/replica/$name.c"
-done
-for name in faults group history losses mistakes orders process scripts simdisk sweep watcher; do
-	set -- "$@" "$top/test/replica/$name.c"
-done
-${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$work" -I"$top" -I"$top/include" -o "$work/mistakes" "$@" \
-    "$top/tools/replicatool/group.c" "$top/tools/replicatool/refusals.c" \
-    "$top/test/support/tally.c" || exit 1
 
-# Other faults of that release may end a seed earlier.
-is_found()		# MISTAKE RULE
+# The simulator looks into the state of each replica, so both versions are compiled with the present
+# structures.  These get the members that only the release has.
+headers_share()
 {
-	for seed in $(seq 300); do
-		REPLICA_MISTAKE=$1 "$work/mistakes" "$seed" 1 | grep "^seed $seed: $2" && return
-	done
-	return 1
+	from=$top/lib/replica to=$work/shared/lib/replica
+	cp "$from/core/log.h" "$to/core" &&
+	    cp "$from/disk/journal.h" "$from/disk/store.h" "$to/disk" &&
+	    sed -n '/^struct rules {/,/^extern const struct rules/p' \
+	    "$work/source/lib/replica/core/core.h" > "$work/rules" &&
+	    sed -e "/^#define REASON_BYTES/r $work/rules" \
+	    -e '/^struct view {/a const struct rules *rules;' \
+	    -e '/^struct round {/a const struct rules *rules, *close_due;' \
+	    -e '/^struct round {/a uint64_t hello_ns; uint32_t ignored_count;' \
+	    "$from/core/core.h" > "$to/core/core.h"
 }
 
-ok "a newcomer displaces the state" is_found newcomer majority
-ok "conflicting logs are joined" is_found set-back fork
-ok "skip drops an applied command" is_found deployed skip
-ok "a crash during a restore stops the others" is_found restore "restore: the majority"
-ok "a disk hangs unnoticed" is_found disks health
-ok "all compact at the same moment" is_found compaction turns
-ok "damage under running replicas loses the state" is_found rot "rot\|damage"
-ok "snapshots hang both donors" is_found donors health
+compile()		# TREE FOLDER OPTION-OR-SOURCE...
+{
+	(tree=$1 && cd "$work/$2" && shift 2 &&
+	    ${CC:-cc} -O1 -w -D_GNU_SOURCE -I"$work/shared" -I"$tree" -I"$tree/include" -c "$@")
+}
+
+library_compile()	# TREE FOLDER
+{
+	disk=$1/lib/replica/disk
+	compile "$1" "$2" "$1"/lib/replica/core/*.c "$disk/journal.c" "$disk/load.c" \
+	    "$disk/mend.c" "$disk/store.c" "$disk/suspect_files.c" "$disk/upkeep.c"
+}
+
+release_rename()
+{
+	${CC:-cc} -r -nostdlib -o "$work/released.o" "$work"/released/*.o &&
+	    nm -g --defined-only "$work/released.o" |
+	    awk '{ print $3, "released_" $3 }' > "$work/names" &&
+	    objcopy --redefine-syms="$work/names" "$work/released.o"
+}
+
+# The first argument of these calls lies in a struct process, which says whose code runs.
+calls_print()
+{
+	cat <<- 'END'
+	#include "lib/replica/core/operator.h"
+	static inline bool
+	is_released(const void *part)
+	{
+		const size_t index = ((uintptr_t) part - (uintptr_t) processes) / sizeof *processes;
+
+		return index < PROCESSES_MAX && processes[index].is_released;
+	}
+	#define CHOSEN(name, part) (is_released(part) ? released_##name : name)
+	extern __typeof__(answer_make) released_answer_make;
+	#define answer_make(to, core, ...) CHOSEN(answer_make, core)(to, core, __VA_ARGS__)
+	END
+	grep -E '^(core_|store_|status_warns)' "$work/names" | while read -r name released; do
+		grep -qw "$name" "$top"/test/replica/*.c || continue
+		echo "extern __typeof__($name) $released;"
+		echo "#define $name(part, ...) CHOSEN($name, part)(part __VA_OPT__(,) __VA_ARGS__)"
+	done
+}
+
+simulator_build()	# NAME
+{
+	name=$1
+	case $name in
+	sim) set -- sim overload ;;
+	*) set -- mistakes crashes losses orders scripts sweep watcher ;;
+	esac
+	for source in "$@" faults group history process simdisk trials ../support/tally; do
+		compile "$top" "$name" -DRELEASED_CALLS="\"$work/calls.h\"" \
+		    "$top/test/replica/$source.c" || return
+	done
+	for source in group refusals; do
+		[ "$name" = sim ] ||
+		    compile "$top" "$name" -o "tool_$source.o" "$top/tools/replicatool/$source.c" ||
+		    return
+	done
+	${CC:-cc} -o "$work/$name/run" "$work/$name"/*.o "$work"/present/*.o "$work/released.o"
+}
+
+passes()		# NAME FIRST COUNT
+{
+	"$work/$1/run" "$2" "$3" > "$work/log" 2>&1
+	status=$?
+	[ $status = 0 ] || sed 's/^/# /' "$work/log"
+	[ $status = 0 ] && grep -q "^reached in *[1-9].* code of the last release" "$work/log"
+}
+
+headers_share && library_compile "$work/source" released && library_compile "$top" present &&
+    release_rename && calls_print > "$work/calls.h" || exit 1
+if [ $# -gt 0 ]; then
+	simulator_build "$1" || exit 1
+	shift
+	"$work/$name/run" "$@"
+	exit
+fi
+simulator_build sim && simulator_build mistakes || exit 1
+ok "replicas bear faults beside those of $release" passes sim 1 200
+ok "they bear the mistakes of an operator" passes mistakes 1 50
 echo "1..$test_count"
 checks_end

@@ -611,7 +611,7 @@ forks(void)
 	check(holds(0) && says(0, "lost acknowledged") && says(0, "positions 2 to 2")
 	    && acknowledges(1), "otherwise its last holder stops");
 	fork_make(1, true);
-	check(holds(0) && acknowledges(1), "it does so with logs of an older release");
+	check(holds(0) && acknowledges(1), "it does so with directories that have no lineage");
 	fork_make(5 * WIRE_RUNS, false);
 	check(holds(0) && acknowledges(1), "it does so after many views, too");
 }
@@ -658,7 +658,7 @@ weights(void)
 	check(acknowledges(2) && voters->weighted_nodes == 3, "they begin when all voters do");
 	len = core_state_write(&nodes[0].core, state);
 	wire_copy(&last, state + len - sizeof last, sizeof last);
-	check(last.id == ~voters->voter[3].id, "an older library finds no voter in the directory");
+	check(last.id == ~voters->voter[3].id, "the directory has them masked");
 	meet("013", false);
 	meet("01", false);
 	check(acknowledges(0), "the new replica may fail while a node is absent");

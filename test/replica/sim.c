@@ -11,8 +11,8 @@
  * a majority may end.  Only if it has, the rest is restarted.  At the end all must work again.
  * With REPLICA_LOSES a majority may end in each seed whose replicas stay in memory.
  *
- * The seed modulo 4 chooses replicas in memory, beside some that speak only the messages of the
- * first release, on their way to disk, or on disk.  REPLICA_KIND (0 to 3) chooses for all seeds.
+ * The seed modulo 4 chooses replicas in memory, beside some that speak only the messages of
+ * 0.4.0, on their way to disk, or on disk.  REPLICA_KIND (0 to 3) chooses for all seeds.
  * The real store writes to simulated disks.  The power fails at any write, for one or for all, and
  * directories are damaged and copied.  After a last power failure a bare majority must start.
  *
@@ -23,10 +23,9 @@
  * In one of three seeds, or in all with REPLICA_NODES, the count is that of the nodes, and most
  * of these have several replicas on a node.  In some of them programs start with the library of
  * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Five of 13 seeds
- * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 4).  REPLICA_FEW_VOTERS ends a
- * seed with the hang that test/KNOWN-FAILURES.md lists.  One of 13 seeds ends with a dispute of
- * digests, or all with REPLICA_DISPUTE.  In another one, or with REPLICA_ABSENCE, replicas fall
- * behind during such a dispute.
+ * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 4).  One of 13 seeds ends with a
+ * dispute of digests, or all with REPLICA_DISPUTE.  In another one, or with REPLICA_ABSENCE,
+ * replicas fall behind during such a dispute.
  *
  * Every 101st seed has 8 to 32 replicas.  REPLICA_LARGE (yes or no) chooses for all seeds.  Events
  * reach some up to 128 ms late.  All must get a vote, and then send no more than the leases need.
@@ -39,6 +38,7 @@
 
 #define FAULT_STEPS	2000
 #define REST_STEPS	600
+#define OLDER_STEPS	200
 #define LARGE_EVERY	101		/* seeds; it is odd, so that all kinds occur */
 #define BEAT_NS		(LARGE_LEASE_NS / 4)
 #define REST_BEATS	12
@@ -48,6 +48,7 @@ enum trial {
 	TRIAL_NONE
 };
 
+static const char hang[] = "progress: the replicas do not work again";
 static uint64_t restart_count;
 
 /* No request stays open, and all replicas come to the same state. */
@@ -67,11 +68,11 @@ replicas_agree(void)
 	return false;
 }
 
-/* The checks of a flood hold for voters of this release.  Old warnings would hide new ones. */
+/* The checks of a flood hold for voters.  Old warnings would hide new ones. */
 static bool
 replicas_rest(void)
 {
-	bool all = run.kind != WITH_OLD;
+	bool all = true;
 
 	for (int i = 0; i < REST_STEPS; i++)
 		step();
@@ -176,43 +177,6 @@ majority_is_lost(void)
 	return true;
 }
 
-/* A hang that test/KNOWN-FAILURES.md lists has a text of its own, so that it hides no other one. */
-static const char *
-hang_name(void)
-{
-	bool has_old = false, has_few_voters = false;
-
-	EACH(p) {
-		const struct voters *voters = &p->core.electorate.set[NEW];
-
-		has_old |= p->alive && p->old;
-		has_few_voters |= log_is_newest(p) && 2 * voters->count <= voters->size;
-	}
-	if (has_old && has_few_voters)
-		return "progress: a replica of the first release blocks the few remaining voters";
-	return "progress: the replicas do not work again";
-}
-
-/* All replicas but one close, and a replica of the first release joins that one. */
-static bool
-few_voters_recover(void)
-{
-	struct process *old = &processes[1];
-
-	for (struct process *p = old; p < processes + run.process_count; p++) {
-		core_close(&p->core, NEVER, clock_of(p));
-		lead_give_up(p, false);
-		for (int i = 0; i < REPAIR_STEPS && p->alive; i++)
-			step();
-		p->back_ns = NEVER;
-	}
-	old->back_ns = 0;
-	step();
-	old->old = old->lacks_lineage = old->lacks_nodes = true;
-	run.load = 8;
-	return replicas_recover(REPAIR_STEPS);
-}
-
 static void
 trial_run(enum trial trial)
 {
@@ -254,7 +218,7 @@ run_finish(bool floods, enum trial trial)
 	}
 	CHECKED("the replicas work again");
 	if (!works)
-		return run.failure != NULL ? run.failure : hang_name();
+		return run.failure != NULL ? run.failure : hang;
 	EACH(p)
 		p->snapshot_ns = p->restore_ns = p->changed_ns = 0;
 	CHECKED("all requests end, and the states agree");
@@ -266,8 +230,6 @@ run_finish(bool floods, enum trial trial)
 			return "progress: a request stays open after a flood, or the states differ";
 	}
 	trial_run(trial);
-	if (getenv("REPLICA_FEW_VOTERS") != NULL && !few_voters_recover())
-		return hang_name();
 	if (run.is_large && (violated = rest_check()) != NULL)
 		return violated;
 	if (run.durable && !majority_starts() && run.failure == NULL)
@@ -284,13 +246,13 @@ run_finish(bool floods, enum trial trial)
 static const char *
 dispute_run(void (*trial)(void))
 {
-	if (run.count < 3 || run.process_count != run.count || run.is_large || run.kind == WITH_OLD)
+	if (run.count < 3 || run.process_count != run.count || run.is_large)
 		return NULL;
 	EACH(p)
 		p->back_ns = 0;
 	run.load = 16;
 	if (!replicas_recover(REPAIR_STEPS) && run.failure == NULL)
-		return hang_name();
+		return hang;
 	if (replicas_rest())
 		trial();
 	return run.failure;
@@ -316,9 +278,8 @@ nodes_draw(bool has_spares)
 	run.process_count = run.count;
 	if (has_spares && !run.loses_majority && run.kind != TO_DISK)
 		run.process_count += 1 + (uint32_t) below(PROCESSES_FEW - run.count);
-	run.downgrades = (run.kind == WITH_OLD || run.kind == ON_DISK) && below(2) == 0;
-	run.checks_nodes = run.kind != WITH_OLD && !run.downgrades && !run.closes
-	    && !run.loses_majority;
+	run.downgrades |= run.kind == ON_DISK && below(2) == 0;
+	run.checks_nodes = !run.downgrades && !run.closes && !run.loses_majority;
 	/* All replicas with the state may be down at once.  A full set of new ones that has never
 	 * heard from them cannot tell that from deleted directories, and would start empty. */
 	run.waits_if_lost = run.durable && run.process_count >= 2 * run.count;
@@ -346,7 +307,17 @@ processes_draw(bool shares_nodes, bool is_slow, bool has_slow_state)
 	}
 }
 
-/* An older library cannot elect the log of weighted voters, so directories get the new one back. */
+/* The others wait beside an older library, so the operator soon replaces it. */
+static void
+olders_upgrade(uint64_t step_count)
+{
+	EACH(p)
+		if (p->alive && p->is_older && below(step_count) == 0) {
+			trace(p, "The program gets a newer library.");
+			process_end(p);
+		}
+}
+
 static void
 faults_end(void)
 {
@@ -358,9 +329,8 @@ faults_end(void)
 	EACH(p) {
 		p->disk.calls_left = 0;
 		p->apply_ns = 0;
-		if (p->alive && p->lacks_nodes && p->on_disk)
-			process_end(p);
 	}
+	olders_upgrade(1);
 }
 
 static enum trial
@@ -399,9 +369,10 @@ seed_run(uint64_t seed, bool tracing)
 	run.step_ns = STEP_NS;
 	run.kind = (kind != NULL ? strtoull(kind, NULL, 10) : seed) % 4;
 	run.durable = run.kind == ON_DISK;
+	run.downgrades = run.kind == WITH_OLDER;
 	run.loses_majority = run.kind < TO_DISK && (below(4) == 0 || getenv("REPLICA_LOSES"));
 	run.closes = run.kind == TO_DISK || (!run.loses_majority && below(2) == 0);
-	for (int i = 0; i < 2 && run.kind != WITH_OLD && below(4) == 0; i++)
+	for (int i = 0; i < 2 && below(4) == 0; i++)
 		run.bad_places[i] = below(60);
 	run.skips_late = run.bad_places[0] % 2 == 1;
 	run.delay_ns = MS_NS << below(3);
@@ -422,6 +393,7 @@ seed_run(uint64_t seed, bool tracing)
 	    seed % 17 == 5 || getenv("REPLICA_SLOW_STATE") != NULL);
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
 		step();
+		olders_upgrade(OLDER_STEPS);
 		if (voters_have_changed() && below(2) == 0)
 			network_split(2);
 		if (run.now_ns < fault_ns)

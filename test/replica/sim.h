@@ -20,13 +20,6 @@
 #define REPAIR_STEPS	(run.is_large ? 15000 : 5000)	/* its lease and its pauses are longer */
 #define FLAW		(UINT64_C(1) << 40)	/* in `place`, so that snapshots carry it */
 
-/* released.sh builds the simulator with the protocol of an older release. */
-#ifdef WIRE_RUNS
-#define NEW_OR_RELEASED(new, released)	(new)
-#else
-#define NEW_OR_RELEASED(new, released)	(released)
-#endif
-
 struct event {
 	uint64_t number, at_ns;		/* the number is its place in the order of the group */
 	uint32_t member_count;		/* not 0: a change of the members */
@@ -52,7 +45,9 @@ struct process {
 	struct object object, snapshot;
 	struct job job;
 	struct core core;
-	bool old, lacks_lineage, lacks_nodes, on_disk, was_damaged;
+	bool on_disk, was_damaged;
+	bool is_older;			/* it sends and understands only the messages of 0.4.0 */
+	bool is_released;		/* under released.sh it runs the code of the last release */
 	/* The program acts as the leader until changed() has told it otherwise. */
 	enum { LEAD_NONE, LEAD_ACTIVE, LEAD_ENDING } lead;
 	bool steps_down;
@@ -95,7 +90,7 @@ struct run {
 	bool is_large;			/* many replicas, some of which are slow */
 	uint64_t random, now_ns, number, serial, delay_ns, term, voters;
 	uint32_t process_count, count, ring_serial, load;
-	enum { IN_MEMORY, WITH_OLD, TO_DISK, ON_DISK } kind;
+	enum { IN_MEMORY, WITH_OLDER, TO_DISK, ON_DISK } kind;
 	bool loses_majority, founded, restarted, closes, tracing;
 	bool has_lost_majority;		/* too many have ended, and are not replaced yet */
 	bool durable;			/* all have a directory, and a status has said so */
@@ -127,8 +122,8 @@ void ring_change(uint32_t ring, uint64_t at_ns);
 void network_set(const uint32_t side_of_node[]);
 void daemon_send(struct process *p);
 void group_leave(struct process *p);
-/* Takes out of a message what the release of this process does not know.  Returns its length. */
-size_t message_make_old(uint8_t *message, size_t len, const struct process *p);
+/* Takes out of a message what version 0.4.0 does not know. */
+void message_make_older(uint8_t *message, size_t len);
 void trace(const struct process *p, const char *text);
 
 void *arena_take(size_t bytes);
@@ -155,7 +150,7 @@ void fault_make(void);
 /* The replicas must be at rest, and all must be READY. */
 void overload_run(void);
 
-/* trials.c: all replicas must be READY voters of this release, and at least three. */
+/* trials.c: all replicas must be READY voters, and at least three. */
 void deployment_trial(void);
 void thin_link_trial(void);
 void idle_hang_trial(void);
@@ -163,4 +158,12 @@ void slow_state_trial(void);
 void handover_trial(void);
 void dispute_trial(void);
 void absence_trial(void);
+
+/* released.sh makes this header.  It sends each call to the code that the process runs. */
+#ifdef RELEASED_CALLS
+#include RELEASED_CALLS
+#define HAS_RELEASE	true
+#else
+#define HAS_RELEASE	false
+#endif
 #endif

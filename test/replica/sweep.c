@@ -32,6 +32,7 @@ static const struct rare_case {
 static const char *const checks_of_sim[] = {
 	"a replica that stops has applied no command",
 	"no voter is empty at an acknowledgement",
+	"a replica waits beside one before 0.5.0, and says why",
 	"copies decide no dispute of digests",
 	"confirmed copies stop a replica that differs",
 	"an outvoted replica serves only after a comparison",

@@ -236,6 +236,113 @@ late_volume(void)
 	check(says(nodes, "copies: node 1. Empty: node 4. Mount"), "the reason names both");
 }
 
+static unsigned int older_note_count;
+
+static void
+older_note(const struct core *, const char *text)
+{
+	older_note_count += strstr(text, "node 4 has a library older than 0.5.0") != NULL;
+}
+
+/* The replicas 0 to 2 have answered a round, and wait for the member on node 4. */
+static const struct round *
+older_join(void)
+{
+	scene_begin("an older replica", "");
+	(void) acknowledges(0);
+	nodes[0].core.settings.note = older_note;
+	older_note_count = 0;
+	for (int i = 0; i < 3; i++)
+		core_members(&nodes[i].core, 4, now_ns);
+	time_pass(5, true);
+	return &nodes[0].core.round;
+}
+
+/* A HELLO has the flags of 0.4.0. */
+static void
+older_send(struct wire_head head)
+{
+	const struct wire_hello says = { .count = 3, .flags = HELLO_MODERN | HELLO_LINEAGE };
+	uint8_t message[sizeof head + sizeof says];
+	const size_t len = head.type == WIRE_HELLO ? sizeof message : sizeof head;
+
+	head.format = WIRE_FORMAT;
+	(void) wire_put(wire_put(message, &head, sizeof head), &says, sizeof says);
+	for (int i = 0; i < 3; i++)
+		core_deliver(&nodes[i].core, 4, 1, message, len, now_ns);
+}
+
+static bool
+waits_for_older(const struct node *node)
+{
+	return node->core.status.state == REPLICA_WAITING
+	    && says(node, "node 4 has a library older than 0.5.0");
+}
+
+static void
+older_answers_late(void)
+{
+	const struct round *round = older_join();
+	const struct wire_head hello = { .type = WIRE_HELLO, .sender = 99, .term = round->term,
+	    .opener = round->opener };
+	bool has_acknowledged = false;
+
+	check(acknowledges(0), "the others work while it is silent");
+	for (int i = 0; i < 10; i++) {
+		older_send(hello);
+		has_acknowledged |= acknowledges(0);
+	}
+	check(!has_acknowledged && !two_have_led, "they stop serving when it answers");
+	check(waits_for_older(&nodes[0]) && waits_for_older(&nodes[2]), "they say why");
+	check(older_note_count == 1, "the log gets that once");
+	meet("012", true);
+	check(acknowledges(1) && nodes[1].state == 3, "they resume when it leaves");
+}
+
+static uint64_t
+name_of(const struct round *round)
+{
+	return (round->opener + (round->term << 1)) | 1;
+}
+
+static void
+older_answers_in_time(void)
+{
+	const struct round *round = older_join();
+	const struct wire_head close = { .type = WIRE_ROUND, .sender = name_of(round),
+	    .term = round->term + 1, .opener = WIRE_CLOSE_NODES };
+
+	older_send((struct wire_head) { .type = WIRE_HELLO, .sender = 99, .term = round->term,
+	    .opener = round->opener });
+	older_send(close);
+	check(!nodes[0].core.view.active, "a round with its answer leads to no view");
+	now_ns += 3 * SEC_NS;
+	(void) core_tick(&nodes[0].core, now_ns);
+	older_send(close);
+	check(!nodes[0].core.view.active, "nor does that round after the wait");
+	check(acknowledges(0), "the wait ends if that answer was its last message");
+}
+
+static void
+older_closes(void)
+{
+	for (int form = 0; form < 3; form++) {
+		const struct round *round = older_join();
+		const struct wire_head closes[] = {
+			{ .type = WIRE_CLOSE, .term = round->term, .opener = round->opener },
+			{ .type = WIRE_ROUND, .term = round->term + 1, .ack = round->term,
+			    .echo = round->opener },
+			{ .type = WIRE_ROUND, .term = round->term + 1, .echo = name_of(round) },
+		};
+
+		older_send(closes[form]);
+		check(!acknowledges(0) && waits_for_older(nodes), "its CLOSE reveals it too");
+		meet("012", true);
+		older_send(closes[form]);
+		check(acknowledges(0), "a CLOSE for an earlier round has no effect");
+	}
+}
+
 int
 main(void)
 {
@@ -251,6 +358,9 @@ main(void)
 	late_volume();
 	choice_among_rivals();
 	warning_changes();
+	older_answers_late();
+	older_answers_in_time();
+	older_closes();
 	printf("1..%d\n", count);
 	return failed;
 }

@@ -216,7 +216,7 @@ on_job(struct process *p, bool works)
 bool
 is_held(const struct process *p)
 {
-	return p->alive && NEW_OR_RELEASED(p->core.holds, false);
+	return p->alive && p->core.holds;
 }
 
 static bool

@@ -35,8 +35,8 @@ own_position(const struct core *core)
 	return core->applied - least(core->applying, core->applied);
 }
 
-/* An older replica tells nothing, and one that has failed or hangs would stop all senders.  They
- * count as being as quick as this one.  A silent one does not count. */
+/* A voter that has failed or hangs would stop all senders.  It counts as being as quick as this
+ * replica, as does one that has not reported yet.  A silent one does not count. */
 static uint64_t
 majority_position(struct core *core)
 {
@@ -244,7 +244,7 @@ backlog_tick(struct core *core, uint64_t now_ns)
 	}
 	lag_watch(core, &backlog->lag, core->commit, LAG_NS, now_ns);
 	lag_watch(core, &backlog->behind, majority, BEHIND_NS, now_ns);
-	backlog->yields = backlog->behind.lasts && core->view.rules->wishes;
+	backlog->yields = backlog->behind.lasts;
 	backlog->declines = backlog->yields && core->lease.until_ns <= now_ns;
 	return note_time(core) > now_ns ? note_time(core) : NEVER;
 }

@@ -5,8 +5,8 @@
  * Each replica sends a hash of its digest at that place, and judges only itself.
  *
  * A copy repeats the faults of its donor.  So its digest counts only after a check has confirmed
- * it.  Until then it travels in a note that older replicas ignore.  Nor may a copy replace one
- * side of a dispute, which may be the last correct state.
+ * it.  Until then it travels as NOTE_COPY_DIGEST.  Nor may a copy replace one side of a dispute,
+ * which may be the last correct state.
  *
  * A replay may repeat the fault.  So the directory of an outvoted replica records the verdict, and
  * the next process serves only after a check has confirmed it.

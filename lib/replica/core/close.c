@@ -101,7 +101,8 @@ close_step(struct core *core, uint64_t now_ns)
 		return close->hurry_ns;
 	if (core->settings.durable && !is_surplus(core))
 		return 0;
-	if (!view->rules->wishes || !voters_all_have(voters, TRAIT_MODERN)) {
+	/* A directory may name an absent voter of the first release, which needs a majority. */
+	if (!voters_all_have(voters, TRAIT_MODERN)) {
 		if (voters_are_majority(voters, voters_adopted(voters) - view->votes))
 			close->result = REPLICA_CLOSED_KEPT;
 		return 0;

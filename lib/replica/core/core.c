@@ -21,7 +21,6 @@ core_init(struct core *core, const struct core_settings *settings)
 	core->round.close_ns = core->requests.earliest_ns = NEVER;
 	core->why_absent = "The replica connects to the daemon.";
 	core->run_id = settings->id;
-	core->round.rules = core->view.rules = &editions[EDITION_NEWEST];
 	status_explain(core, &(struct verdict) { .lacks = LACKS_ANSWERS });
 	STAILQ_INIT(&core->requests.open);
 	STAILQ_INIT(&core->requests.ended);
@@ -130,7 +129,6 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 	if (member_count < core->member_count)
 		core->close.parted_ns = now_ns;
 	promises_resume(core, now_ns);
-	core->round.rules = &editions[EDITION_NEWEST];
 	core->round.patient = false;
 	core->member_count = member_count;
 	core->members_serial++;

@@ -60,7 +60,7 @@ struct lineage {
 
 struct overlap {			/* how many entries two logs share */
 	uint64_t proven;
-	uint64_t trusted;		/* with those that older replicas have passed on */
+	uint64_t trusted;		/* with those that have no view id */
 	uint64_t possible;
 };
 
@@ -75,36 +75,23 @@ struct hello {
 	struct electorate electorate;
 };
 
-/* What the replicas of one release and all later ones know.  A round chooses them for its view. */
-struct rules {
-	uint64_t flags;			/* of each HELLO */
-	bool quorums;			/* a quorum elects; otherwise that takes a majority */
-	bool wishes;			/* a replica can leave, decline the lead, or have failed */
-	bool rivals;			/* lineages, swift restores, and turns for snapshots */
-	bool nodes;			/* weighted voters, and the exception for ancestors */
-};
-enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_LINEAGE, EDITION_NEWEST };
-extern const struct rules editions[EDITION_NEWEST + 1];
-
 struct round {
 	uint64_t term, opener;		/* 0: none since the members changed */
 	bool open;
 	bool joined;			/* this replica has promised the term to this round */
 	bool refused;			/* all have answered, and no log is elected */
-	const struct rules *rules;	/* the oldest that a member has shown */
 	uint64_t leader_ns;		/* until then it waits for the answer of the leader */
 	bool patient;			/* a rival has been too late */
-	bool preface_due, hello_due;
-	const struct rules *close_due;	/* the rules of that CLOSE; NULL: none is due */
+	bool preface_due, hello_due, is_close_due;
 	uint64_t transfer_ns;		/* until then an answer may wait behind a transfer */
 	uint64_t again_ns;		/* a rival that was late asks again; 0: it need not */
-	uint64_t open_ns, hello_ns, close_ns;
+	uint64_t pause_ns;		/* the end of the wait beside an older replica; 0: none */
+	uint64_t open_ns, close_ns;
 	uint64_t patience_ns;		/* how long it waits for the next answer */
 	uint64_t late_ns;		/* when a member last turned out to have been slow */
 	uint32_t prompt_count;		/* 0: the round has ended with all, or one was slow */
 	uint64_t prompt[REPLICA_COUNT_MAX];	/* the ids that have answered in time */
 	uint32_t hello_count, preface_count;
-	uint32_t ignored_count;		/* answers of older replicas that are set aside */
 	struct hello *hello[REPLICA_COUNT_MAX], *preface[REPLICA_COUNT_MAX];
 };
 
@@ -112,11 +99,10 @@ struct view {
 	bool active;
 	bool synced;			/* the log of this replica is that of the view */
 	bool votes;			/* and it is one of the new voters */
-	const struct rules *rules;
 	bool settled;			/* a quorum of both sets has adopted it */
 	bool counts_me;			/* it began with this replica in one of the sets */
 	bool deferred;			/* it only finishes an earlier change of the voters */
-	bool is_interim;		/* it prepares the begin or end of weighted voters */
+	bool is_interim;		/* the next round can begin weighted voters */
 	bool is_replaced;		/* voters that do not close fill the slot of this one */
 	bool newcomers;			/* a member is on its way to a vote */
 	bool heirs_failed;		/* some have failed on a command, and all others close */
@@ -540,7 +526,7 @@ void core_loan_end(struct core *core, uint64_t tool);
 
 /* A store keeps this state beside the snapshot and the log, in at most CORE_STATE_BYTES_MAX. */
 size_t core_state_write(const struct core *core, uint8_t *buffer);
-/* The annex to that state, which older readers must not see in it.  It has the same limit. */
+/* The annex to that state is stored apart from it, and has the same limit. */
 size_t core_annex_write(const struct core *core, uint8_t *buffer);
 /* For a new core that has got its log.  False: the state is not valid, and nothing has changed. */
 bool core_state_read(struct core *core, struct reader state, struct reader annex);

@@ -9,13 +9,10 @@
 /* --- the log of the next view -------------------------------------------------------------- */
 
 static bool
-hello_votes_in(const struct hello *hello, const struct voters *voters, const struct hello *log,
-    const struct rules *rules)
+hello_votes_in(const struct hello *hello, const struct voters *voters, const struct hello *log)
 {
 	if (!hello_is_among(hello, voters))
 		return false;
-	if (!rules->rivals)
-		return hello->says.origin == log->says.origin || hello->says.origin == 0;
 	return hello->says.origin == 0 || hello_follows(hello, log) || hello_precedes(hello, log);
 }
 
@@ -36,8 +33,7 @@ round_is_complete(const struct round *round, uint64_t origin)
 /* Only a first start or a restart makes an empty replica a voter.  It may have helped to begin
  * another history since, so it counts only when all voters or all replicas are here. */
 static bool
-round_has_majority(const struct round *round, const struct voters *voters, const struct hello *log,
-    const struct rules *rules)
+round_has_majority(const struct round *round, const struct voters *voters, const struct hello *log)
 {
 	bool has_state[REPLICA_COUNT_MAX] = { false };
 	uint32_t weight = 0, empty_weight = 0;
@@ -45,49 +41,46 @@ round_has_majority(const struct round *round, const struct voters *voters, const
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
-		if (!hello_votes_in(hello, voters, log, rules))
+		if (!hello_votes_in(hello, voters, log))
 			continue;
 		weight += voters_weight_of(voters, hello->id);
-		if (hello->says.origin == 0 && !(rules->rivals && hello_precedes(hello, log)))
+		if (hello->says.origin == 0 && !hello_precedes(hello, log))
 			empty_weight += voters_weight_of(voters, hello->id);
 		for (uint32_t k = 0; k < voters->count; k++)
 			has_state[k] |= hello->id == voters->voter[k].id && hello->says.origin != 0;
 	}
 	if (weight < voters_total(voters) && !round_is_complete(round, log->says.origin))
 		weight -= empty_weight;
-	return voters_are_quorum(voters, weight, voters_win_tie(voters, has_state), rules);
+	return voters_are_quorum(voters, weight, voters_win_tie(voters, has_state));
 }
 
 static bool
-hello_outranks(const struct hello *a, const struct hello *b, const struct rules *rules)
+hello_outranks(const struct hello *a, const struct hello *b)
 {
 	return a->says.origin == b->says.origin && hello_is_better(a, b)
-	    && (!rules->rivals || hello_fits(b, a, true) || hello_fits(a, b, true));
+	    && (hello_fits(b, a, true) || hello_fits(a, b, true));
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
 static bool
-hello_is_elected(const struct round *round, const struct hello *hello, const struct rules *rules)
+hello_is_elected(const struct round *round, const struct hello *hello)
 {
 	const struct voters *set = hello->electorate.set;
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_outranks(round->hello[i], hello, rules))
+		if (hello_outranks(round->hello[i], hello))
 			return false;
-	return hello->says.origin != 0 && round_has_majority(round, &set[NEW], hello, rules)
-	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], hello, rules));
+	return hello->says.origin != 0 && round_has_majority(round, &set[NEW], hello)
+	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], hello));
 }
 
 /* A log that all members fit comes before one that has rivals. */
 static void
 candidate_weigh(const struct round *round, const struct hello *hello, struct verdict *verdict)
 {
-	struct verdict next = { .rules = verdict->rules, .elected = hello, .source = hello };
+	struct verdict next = { .elected = hello, .source = rivals_extend(round, hello) };
 
-	if (verdict->rules->rivals) {
-		next.source = rivals_extend(round, hello);
-		next.contested = rival_find(round, next.source) != NULL;
-	}
+	next.contested = rival_find(round, next.source) != NULL;
 	if (next.contested && !rivals_yield(round, &next))
 		return;
 	if (verdict->source == NULL || (next.contested == verdict->contested
@@ -102,14 +95,12 @@ descendant_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	if (!verdict->rules->nodes || round->hello_count < core->member_count
-	    || round_count(round, HELLO_CHOSEN) > 0)
+	if (round->hello_count < core->member_count || round_count(round, HELLO_CHOSEN) > 0)
 		return;
 	for (uint32_t i = 0; i < round->hello_count && verdict->source == NULL; i++) {
 		const struct hello *hello = round->hello[i];
 
-		if (hello_is_elected(round, hello, verdict->rules)
-		    && rivals_are_ancestors(round, hello)) {
+		if (hello_is_elected(round, hello) && rivals_are_ancestors(round, hello)) {
 			verdict->elected = verdict->source = hello;
 			verdict->contested = true;
 		}
@@ -138,7 +129,7 @@ round_first(const struct round *round, uint64_t flags)
 
 /* The newest state, or the newest one that continues the choice of the operator. */
 static const struct hello *
-survivor_find(const struct round *round, const struct hello *chosen, const struct rules *rules)
+survivor_find(const struct round *round, const struct hello *chosen)
 {
 	const struct hello *best = chosen != NULL ? chosen : round->hello[0];
 
@@ -147,11 +138,11 @@ survivor_find(const struct round *round, const struct hello *chosen, const struc
 
 		if (chosen != NULL && !hello_follows(chosen, hello))
 			continue;
-		if (rules->rivals && hello_is_void(hello) != hello_is_void(best)
+		if (hello_is_void(hello) != hello_is_void(best)
 		    ? hello_is_void(best) : hello_is_better(hello, best))
 			best = hello;
 	}
-	return rules->rivals ? rivals_extend(round, best) : best;
+	return rivals_extend(round, best);
 }
 
 /* A majority of empty replicas may be what is left after a loss.  Only when all nodes and all
@@ -192,12 +183,11 @@ founding_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 	const struct hello *restarter = round_first(round, HELLO_RESTART);
-	const struct hello *chosen = verdict->rules->rivals ? round_first(round, HELLO_CHOSEN)
-	    : NULL;
-	const struct hello *best = survivor_find(round, chosen, verdict->rules);
+	const struct hello *chosen = round_first(round, HELLO_CHOSEN);
+	const struct hello *best = survivor_find(round, chosen);
 
 	verdict->best = best;
-	verdict->contested = verdict->rules->rivals && rival_find(round, best) != NULL;
+	verdict->contested = rival_find(round, best) != NULL;
 	if (verdict->contested && chosen == NULL)
 		verdict->lacks = LACKS_CHOICE;
 	else if ((restarter != NULL ? restart_is_possible : start_is_possible)(core, verdict))
@@ -211,8 +201,7 @@ replacement_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	if (!verdict->rules->wishes || round->hello_count < core->member_count
-	    || 2 * round->hello_count <= round_size(round))
+	if (round->hello_count < core->member_count || 2 * round->hello_count <= round_size(round))
 		return;
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_has(round->hello[i], HELLO_REPLACES)) {
@@ -223,13 +212,13 @@ replacement_decide(const struct core *core, struct verdict *verdict)
 }
 
 bool
-election_decide(const struct core *core, const struct rules *rules, struct verdict *verdict)
+election_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	*verdict = (struct verdict) { .rules = rules };
+	*verdict = (struct verdict) { 0 };
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_is_elected(round, round->hello[i], rules))
+		if (hello_is_elected(round, round->hello[i]))
 			candidate_weigh(round, round->hello[i], verdict);
 	replacement_decide(core, verdict);
 	descendant_decide(core, verdict);
@@ -248,7 +237,7 @@ election_base(const struct verdict *verdict)
 bool
 election_is_swift(const struct verdict *verdict)
 {
-	return verdict->replaces && verdict->rules->rivals
+	return verdict->replaces
 	    && (verdict->elected == NULL || verdict->elected->electorate.set[OLD].count == 0);
 }
 
@@ -261,8 +250,8 @@ election_is_synced(const struct verdict *verdict, const struct hello *hello)
 	return hello->id == verdict->source->id
 	    || (!verdict->replaces && source->origin != 0 && hello->says.origin == source->origin
 	    && hello->says.log_term == source->log_term && hello->says.length == source->length
-	    && (!verdict->rules->rivals || lineage_compare(&hello->lineage,
-	    &verdict->source->lineage).possible == source->length));
+	    && lineage_compare(&hello->lineage, &verdict->source->lineage).possible
+	    == source->length);
 }
 
 /* --- the voters of the next view ----------------------------------------------------------- */
@@ -271,11 +260,10 @@ election_is_synced(const struct verdict *verdict, const struct hello *hello)
  * a present replica was probably replaced by that, so it comes last.  The present ones stay a
  * quorum. */
 static void
-voters_fill(struct voters *next, const struct voters *last, const struct round *round,
-    const struct rules *rules)
+voters_fill(struct voters *next, const struct voters *last, const struct round *round)
 {
 	const uint32_t present = next->count;
-	const uint64_t places = rules->quorums ? least(next->size, 2 * present - 1) : next->size;
+	const uint64_t places = least(next->size, 2 * present - 1);
 
 	for (int pass = 0; pass < 2; pass++)
 		for (uint32_t i = 0; i < last->count && next->count < places; i++) {
@@ -284,8 +272,7 @@ voters_fill(struct voters *next, const struct voters *last, const struct round *
 
 			for (uint32_t k = 0; k < present; k++)
 				replaced |= next->voter[k].nodeid == voter->nodeid;
-			if ((pass == 1 || !replaced)
-			    && !(rules->wishes && round_hello(round, voter->id) != NULL))
+			if ((pass == 1 || !replaced) && round_hello(round, voter->id) == NULL)
 				voters_add(next, voter->id, voter->nodeid, voter->traits);
 		}
 }
@@ -299,10 +286,9 @@ voters_admit(struct voters *next, const struct round *round, const struct verdic
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 		const bool voted = !verdict->founds
-		    && hello_votes_in(hello, &elected->electorate.set[NEW], elected,
-		    verdict->rules);
-		const bool barred = verdict->rules->wishes
-		    && hello_has(hello, voted ? HELLO_LEAVING : HELLO_CLOSING | HELLO_RESTORING);
+		    && hello_votes_in(hello, &elected->electorate.set[NEW], elected);
+		const bool barred = hello_has(hello,
+		    voted ? HELLO_LEAVING : HELLO_CLOSING | HELLO_RESTORING);
 
 		if (verdict->founds
 		    ? !verdict->contested || hello_fits(hello, verdict->source, true)
@@ -354,8 +340,6 @@ static bool
 round_counts_by_nodes(const struct round *round, const struct verdict *verdict,
     const struct voters *last)
 {
-	if (!verdict->rules->nodes || round->ignored_count > 0)
-		return false;
 	if (round_count(round, HELLO_EACH_NODE) < round->hello_count)
 		return false;
 	return verdict->founds || voters_all_have(last, TRAIT_BY_NODES);
@@ -418,13 +402,13 @@ voters_change(const struct round *round, const struct verdict *verdict, const st
 	if (verdict->founds)
 		return;
 	/* A new node counts only when it has a replica. */
-	if (verdict->rules->quorums && round_count(round, HELLO_EACH_NODE) == round->hello_count)
+	if (round_count(round, HELLO_EACH_NODE) == round->hello_count)
 		next->size = (uint32_t) least(next->size, most(last->size, next->count));
 	if (!voters_are_majority(next, next->count))
 		next->size = last->size;
 	if (keeps_absent)
-		voters_fill(next, last, round, verdict->rules);
-	if (verdict->rules->quorums && next->count > next->size)
+		voters_fill(next, last, round);
+	if (next->count > next->size)
 		voters_rank(next, &electorate->set[OLD]);
 }
 

@@ -225,7 +225,7 @@ health_has_turn(struct core *core, bool can_wait, uint64_t now_ns)
 
 	if (!core->view.active)
 		return core->disk.rotten && (core->round.refused || core->member_count == 0);
-	if (own == NULL || !core->view.rules->rivals)
+	if (own == NULL)
 		return true;
 	if (own->claim == 0)
 		return false;

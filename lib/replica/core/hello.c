@@ -106,7 +106,7 @@ hello_own(const struct core *core, struct hello *hello)
 	lineage_end_at(&hello->lineage, core->log.end, core->log_term);
 }
 
-/* Without HELLO_WHOLE from a replica that misses a state, older ones begin no empty history. */
+/* A replica that misses a state omits HELLO_WHOLE, so that no empty history begins. */
 static uint64_t
 hello_flags(const struct core *core)
 {
@@ -120,7 +120,7 @@ hello_flags(const struct core *core)
 	const bool is_restoring = core->restoring != RESTORE_NONE
 	    || !durable_has(core, core->disk.state_serial);
 
-	return editions[EDITION_NEWEST].flags | (restarts ? HELLO_RESTART : 0u)
+	return HELLO_PROTOCOL | (restarts ? HELLO_RESTART : 0u)
 	    | (restarts && core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
 	    | (damaged ? HELLO_DAMAGED : awaits ? HELLO_AWAITS : whole ? HELLO_WHOLE : 0u)
 	    | (core->disk.is_copy ? HELLO_COPY : 0u)

@@ -111,7 +111,7 @@ lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns)
 	const struct lease *lease = &core->lease;
 	const struct voter *leader = voters_find(&core->view.electorate.set[NEW], lease->holder);
 
-	if (!core->view.active || !core->view.rules->wishes)
+	if (!core->view.active)
 		return 0;
 	if (leader == NULL || leader->nodeid != nodeid)
 		return 0;
@@ -122,7 +122,7 @@ static bool
 hello_may_lead(const struct verdict *verdict, const struct hello *hello)
 {
 	return hello != NULL && election_is_synced(verdict, hello)
-	    && !(verdict->rules->wishes && hello_has(hello, HELLO_DECLINES));
+	    && !hello_has(hello, HELLO_DECLINES);
 }
 
 /* The leader stays if it has answered and has the log.  NULL: all decline. */
@@ -132,7 +132,7 @@ leader_choose(const struct round *round, const struct verdict *verdict)
 	const struct hello *hello = round_hello(round, verdict->source->says.holder);
 
 	/* A replica that has come back from its disk knows no leader. */
-	for (uint32_t i = 0; i < round->hello_count && verdict->rules->wishes && hello == NULL; i++)
+	for (uint32_t i = 0; i < round->hello_count && hello == NULL; i++)
 		if (round->hello[i]->says.holder == round->hello[i]->id)
 			hello = round->hello[i];
 	if (!hello_may_lead(verdict, hello))

@@ -51,7 +51,8 @@ lineage_skipped(const struct lineage *lineage, uint64_t term)
 	return NEVER;
 }
 
-/* A log of an older replica has no entry from a view after its own last one. */
+/* A run without an id comes from a directory of version 0.2.0.  It has no entry from a view after
+ * its own last one. */
 static bool
 runs_differ(const struct wire_run *a, const struct wire_run *b)
 {

@@ -88,7 +88,7 @@ want_needs_snapshot(const struct core *core, const struct transfer *want)
 static bool
 failure_is_unannounced(const struct core *core)
 {
-	return core->failed != 0 && !(core->view.rules->wishes && (core->view.said & HELLO_FAILED));
+	return core->failed != 0 && (core->view.said & HELLO_FAILED) == 0;
 }
 
 static bool

@@ -19,12 +19,6 @@ voters_clear(struct voters *voters)
 	voters->count = voters->weighted_nodes = 0;
 }
 
-static inline bool
-electorate_is_weighted(const struct electorate *electorate)
-{
-	return electorate->set[NEW].weighted_nodes != 0 || electorate->set[OLD].weighted_nodes != 0;
-}
-
 struct voter *voters_find(struct voters *voters, uint64_t id);
 void voters_add(struct voters *voters, uint64_t id, uint64_t nodeid, uint64_t traits);
 void voters_copy(struct voters *to, const struct voters *from);
@@ -33,8 +27,7 @@ uint32_t voters_weight_of(const struct voters *voters, uint64_t id);
 uint32_t voters_total(const struct voters *voters);
 bool voters_are_majority(const struct voters *voters, uint32_t weight);
 /* Among more voters than places, the half that wins the tie is one too. */
-bool voters_are_quorum(const struct voters *voters, uint32_t weight, bool wins_tie,
-    const struct rules *rules);
+bool voters_are_quorum(const struct voters *voters, uint32_t weight, bool wins_tie);
 /* The subset has the first voter and, if the voters are weighted, voters on most nodes. */
 bool voters_win_tie(const struct voters *voters, const bool is_in[]);
 bool voters_all_have(const struct voters *voters, uint64_t trait);
@@ -60,15 +53,14 @@ struct verdict {
 	bool contested;			/* a member does not fit that log */
 	bool founds;			/* a new history begins */
 	bool replaces;			/* with the backup of the source */
-	const struct rules *rules;
 	enum { LACKS_ANSWERS, LACKS_VOTERS, LACKS_DIRECTORY, LACKS_MAJORITY, LACKS_EACH_NODE,
 	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES, LACKS_STATE, LACKS_CHOICE,
-	    LACKS_RECORD, LACKS_HISTORY
+	    LACKS_RECORD, LACKS_HISTORY, LACKS_UPGRADE
 	} lacks;			/* without a source */
 	const struct hello *best;
+	uint32_t older_nodeid;		/* with LACKS_UPGRADE */
 };
-/* Each replica that has answered, or takes this for the end of the round, knows `rules`. */
-bool election_decide(const struct core *core, const struct rules *rules, struct verdict *verdict);
+bool election_decide(const struct core *core, struct verdict *verdict);
 bool election_is_synced(const struct verdict *verdict, const struct hello *hello);
 /* The answer whose voters the view continues, or would. */
 const struct hello *election_base(const struct verdict *verdict);
@@ -96,7 +88,7 @@ uint64_t hello_traits(const struct core *core);
 uint8_t *preface_write(const struct core *core, uint8_t *at);
 bool preface_read(struct hello *hello, struct reader *body);
 uint8_t *annex_write(const struct core *core, uint8_t *at, uint64_t now_ns);
-/* Older replicas write none, so `body` may be empty. */
+/* A directory of version 0.2.0 has none, so `body` may be empty. */
 bool annex_read(struct hello *hello, struct reader *body);
 /* The message before a HELLO: the preface and annex, and any recorded skip or former holder. */
 uint8_t *preface_note_write(const struct core *core, uint8_t *at, uint64_t now_ns);
@@ -143,8 +135,6 @@ void node_history_follow(struct core *core);
 /* Records it at once, although this replica lacks its state. */
 void node_history_concede(struct core *core, const struct verdict *verdict);
 
-/* The newest rules that the sender of these flags knows, but at most `rules`. */
-const struct rules *rules_lower(const struct rules *rules, uint64_t flags);
 const struct hello *round_hello(const struct round *round, uint64_t id);
 /* How many answers have one of the flags. */
 uint32_t round_count(const struct round *round, uint64_t flags);

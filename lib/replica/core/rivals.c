@@ -131,9 +131,9 @@ rivals_vouch(struct core *core)
 
 /* One of the histories has a voter on each node of the present cluster. */
 static bool
-rivals_count_by_nodes(const struct round *round, const struct rules *rules)
+rivals_count_by_nodes(const struct round *round)
 {
-	for (uint32_t i = 0; i < round->hello_count && rules->nodes; i++) {
+	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct voters *voters = &round->hello[i]->electorate.set[NEW];
 
 		if (voters->size >= round_size(round) && voters_count_by_nodes(voters))
@@ -143,23 +143,23 @@ rivals_count_by_nodes(const struct round *round, const struct rules *rules)
 }
 
 static bool
-hello_backs(const struct hello *hello, const struct hello *log, const struct rules *rules)
+hello_backs(const struct hello *hello, const struct hello *log)
 {
-	if (rules->nodes && hello_has(hello, HELLO_OUTDATED))
+	if (hello_has(hello, HELLO_OUTDATED))
 		return false;
 	return hello_follows(hello, log) || hello_precedes(hello, log);
 }
 
 /* Its own voters may be those of a smaller cluster, so the present count decides. */
 static bool
-history_has_majority(const struct round *round, const struct hello *log, const struct rules *rules)
+history_has_majority(const struct round *round, const struct hello *log)
 {
-	const bool by_nodes = rivals_count_by_nodes(round, rules);
+	const bool by_nodes = rivals_count_by_nodes(round);
 	struct voters backers;
 
 	backers.count = 0;
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_backs(round->hello[i], log, rules))
+		if (hello_backs(round->hello[i], log))
 			voters_add(&backers, by_nodes ? round->hello[i]->nodeid : i, 0, 0);
 	return 2 * backers.count > round_size(round);
 }
@@ -169,9 +169,9 @@ rivals_yield(const struct round *round, const struct verdict *verdict)
 {
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (!hello_fits(round->hello[i], verdict->source, true)
-		    && history_has_majority(round, round->hello[i], verdict->rules))
+		    && history_has_majority(round, round->hello[i]))
 			return false;
-	return history_has_majority(round, verdict->elected, verdict->rules);
+	return history_has_majority(round, verdict->elected);
 }
 
 /* A restart has left it behind, and has kept all its entries.  An empty log proves nothing. */

@@ -18,24 +18,7 @@
 #define RIVAL_PATIENCE_NS	SEC_NS		/* a late answer may change the majority */
 #define BACKUP_PATIENCE_NS	(5 * SEC_NS)	/* a backup needs all answers */
 #define BACKUP_LIFE_NS		(3 * BACKUP_PATIENCE_NS)
-#define ROUND_ABSTAIN_NS	(5 * ROUND_PATIENCE_NS)
-
-const struct rules editions[] = {
-	[EDITION_FIRST] = { 0 },
-	[EDITION_MODERN] = { HELLO_MODERN, .quorums = true, .wishes = true },
-	[EDITION_LINEAGE] = { HELLO_MODERN | HELLO_LINEAGE, .quorums = true, .wishes = true,
-	    .rivals = true },
-	[EDITION_NEWEST] = { HELLO_MODERN | HELLO_LINEAGE | HELLO_NODES, .quorums = true,
-	    .wishes = true, .rivals = true, .nodes = true },
-};
-
-const struct rules *
-rules_lower(const struct rules *rules, uint64_t flags)
-{
-	while ((rules->flags & flags) != rules->flags)
-		rules--;
-	return rules;
-}
+#define OLDER_PAUSE_NS		(2 * SEC_NS)
 
 const struct hello *
 round_hello(const struct round *round, uint64_t id)
@@ -73,8 +56,7 @@ round_end(struct round *round)
 		free(round->hello[--round->hello_count]);
 	while (round->preface_count > 0)
 		free(round->preface[--round->preface_count]);
-	round->open = round->refused = round->hello_due = false;
-	round->close_due = NULL;
+	round->open = round->refused = round->hello_due = round->is_close_due = false;
 	round->close_ns = NEVER;
 }
 
@@ -91,6 +73,7 @@ round_forget(struct core *core, uint64_t now_ns)
 {
 	round_leave(core, now_ns);
 	core->round.prompt_count = 0;
+	core->round.pause_ns = 0;
 }
 
 static void
@@ -116,10 +99,6 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	core->round_due = !round->joined;
 	core->promised = most(core->promised, head->term);
 	durable_promise(core);
-	/* The first release keeps a leader that answers in time. */
-	round->hello_ns = !round->rules->wishes && core->lease.holder == core->settings.id
-	    && lease_is_declined(core) && core->close.state == CLOSE_NONE
-	    ? now_ns + ROUND_ABSTAIN_NS : 0;
 }
 
 /* The answer that a preface has begun, or a new one. */
@@ -178,75 +157,37 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 	return true;
 }
 
-/* By older rules weighted voters stay masked, so the verdict is the one that older replicas get. */
-static bool
-round_decide(struct core *core, const struct rules *rules, struct verdict *verdict)
+/* A replica before 0.5.0 ends rounds by other rules, and members with 0.6.0 follow it.  So this
+ * replica cannot know their verdict.  It sends nothing and begins no view, which the others bear
+ * like a frozen member.  The pause ends with a change of the members.  It also expires, because a
+ * message can arrive after its sender has left. */
+static void
+round_pause(struct core *core, uint32_t nodeid, uint64_t now_ns)
 {
-	const struct round *round = &core->round;
-
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		rules = rules_lower(rules, round->hello[i]->says.flags);
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		for (int set = NEW; set <= OLD; set++)
-			voters_mask(&round->hello[i]->electorate.set[set], !rules->nodes);
-	return election_decide(core, rules, verdict);
+	view_end(core, now_ns);
+	core->round.pause_ns = now_ns + OLDER_PAUSE_NS;
+	status_explain(core, &(struct verdict) { .lacks = LACKS_UPGRADE, .older_nodeid = nodeid });
 }
 
-/* Until answers_restore(), the members that lack `flags` count as silent. */
+/* The others may have ended the open round meanwhile, so only a new one can lead to a view. */
 static void
-answers_select(struct round *round, uint64_t flags, struct hello *all[])
+round_resume(struct core *core)
 {
-	const uint32_t count = round->hello_count;
-
-	memcpy(all, round->hello, sizeof round->hello);
-	round->hello_count = 0;
-	for (uint32_t i = 0; i < count; i++)
-		if ((all[i]->says.flags & flags) == flags)
-			round->hello[round->hello_count++] = all[i];
-	round->ignored_count = count - round->hello_count;
+	round_end(&core->round);
+	core->round.pause_ns = 0;
+	core->round_due = true;
 }
 
 static void
-answers_restore(struct round *round, struct hello *const all[])
-{
-	memcpy(round->hello, all, sizeof round->hello);
-	round->hello_count += round->ignored_count;
-	round->ignored_count = 0;
-}
-
-/* Older members can join only when the others have ended the weighting among themselves. */
-static bool
-round_elects_weighted(struct core *core)
-{
-	struct hello *all[REPLICA_COUNT_MAX];
-	struct verdict verdict;
-	bool elects;
-
-	answers_select(&core->round, HELLO_NODES, all);
-	elects = round_decide(core, &editions[EDITION_NEWEST], &verdict) && !verdict.founds
-	    && electorate_is_weighted(&verdict.elected->electorate);
-	answers_restore(&core->round, all);
-	return elects;
-}
-
-/* Only the answers with `flags` count. */
-static void
-round_conclude(struct core *core, enum edition edition, uint64_t flags, uint64_t now_ns)
+round_conclude(struct core *core, uint64_t now_ns)
 {
 	struct round *round = &core->round;
-	struct hello *all[REPLICA_COUNT_MAX];
 	struct verdict verdict;
-	bool decided;
 
-	answers_select(round, flags, all);
-	decided = round_decide(core, &editions[edition], &verdict);
-	if (decided) {
-		suspect_decide(core, &verdict, now_ns);
-		view_begin(core, &verdict, now_ns);
-	}
-	answers_restore(round, all);
-	if (!decided)
+	if (round->pause_ns != 0 || !election_decide(core, &verdict))
 		return;
+	suspect_decide(core, &verdict, now_ns);
+	view_begin(core, &verdict, now_ns);
 	round->patient &= round_count(round, HELLO_RIVAL) == 0;
 	round->prompt_count = round->hello_count < core->member_count ? round->hello_count : 0;
 	for (uint32_t i = 0; i < round->prompt_count; i++)
@@ -285,15 +226,32 @@ round_name(const struct round *round)
 	return (round->opener + (round->term << 1)) | 1;
 }
 
-/* A silent member may be of an older release, and would end the round by other rules.  So each
- * edition ends it with what the older ones take for the next ROUND. */
+/* Replicas before 0.5.0 end a round with WIRE_CLOSE, or with one of these two forms of a ROUND. */
+static bool
+is_older_close(const struct round *round, const struct wire_head *head)
+{
+	return head->ack == 0 ? head->echo == round_name(round)
+	    : head->ack == round->term && head->echo == round->opener;
+}
+
+/* After the answer of an older replica, members with 0.6.0 send its form of the CLOSE too.  Their
+ * nodes must not be blamed. */
 static void
-opening_deliver(struct core *core, const struct wire_head *head, uint64_t now_ns)
+older_close_notice(struct core *core, uint32_t nodeid, uint64_t now_ns)
+{
+	if (core->round.pause_ns == 0)
+		round_pause(core, nodeid, now_ns);
+}
+
+/* A CLOSE has the form of the next ROUND.  A silent member that is too old takes it for that, and
+ * its answer reveals it. */
+static void
+opening_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, uint64_t now_ns)
 {
 	const struct round *round = &core->round;
-	const bool is_newest_close = head->opener == WIRE_CLOSE_NODES;
+	const bool is_close = head->opener == WIRE_CLOSE_NODES;
 
-	if (head->ack == 0 && head->echo == 0 && !is_newest_close) {
+	if (head->ack == 0 && head->echo == 0 && !is_close) {
 		if (head->term > round->term)
 			round_open(core, head, now_ns);
 		return;
@@ -301,32 +259,23 @@ opening_deliver(struct core *core, const struct wire_head *head, uint64_t now_ns
 	core->proposed = most(core->proposed, head->term);
 	if (!round->open)
 		return;
-	if (is_newest_close && head->sender == round_name(round))
-		round_conclude(core, EDITION_NEWEST, HELLO_NODES, now_ns);
-	else if (head->ack == 0 && head->echo == round_name(round))
-		round_conclude(core, EDITION_LINEAGE, 0, now_ns);
-	else if (head->ack == round->term && head->echo == round->opener)
-		round_conclude(core, EDITION_MODERN, 0, now_ns);
+	if (is_close && head->sender == round_name(round))
+		round_conclude(core, now_ns);
+	else if (is_older_close(round, head))
+		older_close_notice(core, nodeid, now_ns);
 }
 
-/* An answer tells something also when it is late.  An older replica that answers such a ROUND needs
- * a real one.  An interim view must settle first, and then asks for that itself. */
+/* An answer tells something also when it is late. */
 static void
-member_notice(struct core *core, const struct wire_head *head, struct reader body)
+member_notice(struct core *core, uint32_t nodeid, struct reader body, uint64_t now_ns)
 {
-	struct round *round = &core->round;
-	const bool is_interim = core->view.active && core->view.is_interim && !core->view.settled;
 	struct wire_hello says;
 
 	if (!wire_get(&body, &says, sizeof says))
 		return;
-	round->patient |= (says.flags & HELLO_RIVAL) != 0;
-	round->rules = rules_lower(round->rules, says.flags);
-	if (!round->rules->wishes)
-		core->lowest_version = 0;
-	if ((says.flags & HELLO_NODES) == 0 && !is_interim)
-		core->round_due |= head->term > round->term
-		    || (head->term == round->term && head->opener != round->opener);
+	core->round.patient |= (says.flags & HELLO_RIVAL) != 0;
+	if ((says.flags & HELLO_PROTOCOL) != HELLO_PROTOCOL)
+		round_pause(core, nodeid, now_ns);
 }
 
 /* Until the others have the state of a backup, a round without its replica would undo a restore. */
@@ -345,7 +294,7 @@ leader_awaited_ns(const struct core *core)
 	const struct round *round = &core->round;
 	uint64_t until_ns = round_hello(round, core->lease.holder) == NULL ? round->leader_ns : 0;
 
-	if (!round->rules->nodes || round->hello_count >= core->member_count)
+	if (round->hello_count >= core->member_count)
 		return until_ns;
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct wire_hello *says = &round->hello[i]->says;
@@ -370,16 +319,20 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 
 		if (body.left > 0 || head->term > INT64_MAX)
 			return false;
-		opening_deliver(core, head, now_ns);
+		opening_deliver(core, head, nodeid, now_ns);
 		if (round->term != last_term)
 			round->leader_ns = leader_ns;
 		return true;
 	}
 	if (head->type == WIRE_HELLO)
-		member_notice(core, head, body);
+		member_notice(core, nodeid, body, now_ns);
 	if (!round->open || head->term != round->term || head->opener != round->opener)
 		return true;
-	if (head->type != WIRE_CLOSE && !answer_take(core, head, nodeid, body))
+	if (head->type == WIRE_CLOSE) {
+		older_close_notice(core, nodeid, now_ns);
+		return true;
+	}
+	if (!answer_take(core, head, nodeid, body))
 		return false;
 	if (head->type == WIRE_ACK)
 		return true;
@@ -390,9 +343,8 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	else
 		round->close_ns = now_ns + round->patience_ns;
 	round->close_ns = most(round->close_ns, leader_awaited_ns(core));
-	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
-		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST, 0,
-		    now_ns);
+	if (round->hello_count >= core->member_count)
+		round_conclude(core, now_ns);
 	return true;
 }
 
@@ -435,15 +387,13 @@ round_review(struct core *core, uint64_t now_ns)
 	struct round *round = &core->round;
 	const bool complete = round->hello_count >= core->member_count;
 	struct verdict verdict;
-	const bool is_weighted = !round->rules->nodes && round_elects_weighted(core);
-	const bool is_agreed = round_decide(core, round->rules, &verdict);
-	const bool decided = is_agreed || is_weighted;
+	const bool decided = election_decide(core, &verdict);
 
 	round->close_ns = round->open_ns + RIVAL_PATIENCE_NS;
 	if ((verdict.contested || round->patient) && !complete && now_ns < round->close_ns)
 		return;
 	round->close_ns = NEVER;
-	round->close_due = is_agreed ? round->rules : decided ? &editions[EDITION_NEWEST] : NULL;
+	round->is_close_due = decided;
 	round->refused = !decided && complete;
 	if (!decided) {
 		status_explain(core, &verdict);
@@ -459,6 +409,10 @@ round_tick(struct core *core, uint64_t now_ns)
 {
 	struct round *round = &core->round;
 
+	if (now_ns < round->pause_ns)
+		return least(round->pause_ns, backup_tick(core, now_ns));
+	if (round->pause_ns != 0)
+		round_resume(core);
 	if (now_ns >= round->close_ns)
 		round_review(core, now_ns);
 	/* A rival that cannot answer yet would only hold the others up. */
@@ -469,8 +423,7 @@ round_tick(struct core *core, uint64_t now_ns)
 	}
 	if (round->again_ns != 0)
 		return most(round->again_ns, now_ns + ROUND_PATIENCE_NS);
-	return least(least(round->close_ns, backup_tick(core, now_ns)),
-	    round->hello_ns > now_ns ? round->hello_ns : NEVER);
+	return least(round->close_ns, backup_tick(core, now_ns));
 }
 
 /* A replica on disk forgets what it has proposed, so the opener is the process. */
@@ -487,21 +440,10 @@ opening_write(struct core *core, struct wire_head *head, uint8_t *at)
 static uint8_t *
 close_write(struct core *core, struct wire_head *head, uint8_t *at)
 {
-	struct round *round = &core->round;
-	const struct rules *rules = round->close_due;
-
-	round->close_due = NULL;
-	head->type = WIRE_CLOSE;
-	if (rules == &editions[EDITION_FIRST])
-		return at;
+	core->round.is_close_due = false;
 	at = opening_write(core, head, at);
-	if (rules->nodes) {
-		head->opener = WIRE_CLOSE_NODES;
-		head->sender = round_name(round);
-	} else {
-		head->ack = rules->rivals ? 0 : round->term;
-		head->echo = rules->rivals ? round_name(round) : round->opener;
-	}
+	head->opener = WIRE_CLOSE_NODES;
+	head->sender = round_name(&core->round);
 	return at;
 }
 
@@ -510,12 +452,13 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 {
 	struct round *round = &core->round;
 
+	if (round->pause_ns != 0)
+		return NULL;
 	if (core->round_due) {
 		core->round_due = false;
 		return opening_write(core, head, at);
 	}
-	if (round->hello_due && now_ns >= round->hello_ns
-	    && durable_has(core, core->disk.hello_serial)) {
+	if (round->hello_due && durable_has(core, core->disk.hello_serial)) {
 		assert(core->promised == round->term && !core->view.active);
 		round->hello_due = round->preface_due;
 		round->preface_due = false;
@@ -523,5 +466,5 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 		return round->hello_due ? preface_note_write(core, at, now_ns)
 		    : hello_write(core, at, now_ns);
 	}
-	return round->close_due != NULL ? close_write(core, head, at) : NULL;
+	return round->is_close_due ? close_write(core, head, at) : NULL;
 }

@@ -88,11 +88,10 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
 		if (round_hello(round, v->id) == NULL
 		    && !(elected && node_has_answered(round, v->nodeid))) {
-			const uint64_t nodeid = v->nodeid & ~VOTER_MASKED;
-			const bool is_empty = node_has_answered(round, nodeid)
-			    && !node_has_state(round, nodeid);
+			const bool is_empty = node_has_answered(round, v->nodeid)
+			    && !node_has_state(round, v->nodeid);
 
-			node_add(is_empty ? &missing->empty : &missing->absent, nodeid);
+			node_add(is_empty ? &missing->empty : &missing->absent, v->nodeid);
 			missing->has_other_directory |= (v->traits & TRAIT_DISK) != 0
 			    && node_has_answered(round, v->nodeid);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
@@ -288,8 +287,13 @@ status_explain(struct core *core, const struct verdict *verdict)
 	core->awaits_lost = verdict->lacks == LACKS_STATE || (verdict->lacks == LACKS_DIRECTORY
 	    && core->round.hello_count >= round_size(&core->round));
 	core->wait_alarms = core->awaits_choice || core->awaits_lost || is_outdated
-	    || verdict->lacks == LACKS_RECORD || verdict->lacks == LACKS_HISTORY;
-	if (core->awaits_choice)
+	    || verdict->lacks == LACKS_RECORD || verdict->lacks == LACKS_HISTORY
+	    || verdict->lacks == LACKS_UPGRADE;
+	if (verdict->lacks == LACKS_UPGRADE)
+		(void) snprintf(text, sizeof text, "A replica on node %" PRIu32 " has a library "
+		    "older than 0.5.0. This replica keeps its state, and waits until that one "
+		    "leaves. Restart that program with a newer library.", verdict->older_nodeid);
+	else if (core->awaits_choice)
 		choice_explain(text, &core->round, verdict->best);
 	else if (is_outdated)
 		outdated_explain(text, &core->round);

@@ -68,16 +68,13 @@ majority_records(const struct round *round, const struct verdict *verdict,
 	return voters_are_majority(voters, count);
 }
 
-/* A member that is older, or silent and perhaps older, would begin this view with the command. */
+/* A silent member, or an absent voter that a directory names, may be too old to know of skips. */
 static bool
 round_may_skip(const struct core *core, const struct verdict *verdict)
 {
 	const struct electorate *electorate = &verdict->elected->electorate;
 
-	for (uint32_t i = 0; i < core->round.hello_count; i++)
-		if ((core->round.hello[i]->preface.traits & TRAIT_SUSPECTS) == 0)
-			return false;
-	if (core->round.hello_count < core->member_count || !verdict->rules->rivals)
+	if (core->round.hello_count < core->member_count)
 		return false;
 	if (electorate->founding || electorate->set[OLD].count != 0)
 		return false;

@@ -35,14 +35,14 @@ voters_adopted(const struct voters *voters)
 }
 
 static bool
-quorum_has_adopted(const struct voters *voters, const struct rules *rules)
+quorum_has_adopted(const struct voters *voters)
 {
 	bool has_adopted[REPLICA_COUNT_MAX] = { false };
 
 	for (uint32_t i = 0; i < voters->count; i++)
 		has_adopted[i] = voters->voter[i].seen[SEEN_ACK] != 0;
 	return voters_are_quorum(voters, voters_adopted(voters),
-	    voters_win_tie(voters, has_adopted), rules);
+	    voters_win_tie(voters, has_adopted));
 }
 
 static bool
@@ -50,8 +50,8 @@ founders_have_adopted(const struct view *view)
 {
 	const struct voters *voters = &view->electorate.set[NEW];
 
-	return voters_adopted(voters) == voters_total(voters) || (view->rules->rivals
-	    && view->lineage.restored != 0 && voters_are_majority(voters, voters_adopted(voters)));
+	return voters_adopted(voters) == voters_total(voters)
+	    || (view->lineage.restored != 0 && voters_are_majority(voters, voters_adopted(voters)));
 }
 
 void
@@ -62,8 +62,8 @@ view_commit(struct core *core)
 	uint64_t reached;
 
 	electorate_note(&view->electorate, core->settings.id, SEEN_ACK, durable_ack(core));
-	view->settled = view->settled || (quorum_has_adopted(&set[NEW], view->rules)
-	    && (set[OLD].count == 0 || quorum_has_adopted(&set[OLD], view->rules)));
+	view->settled = view->settled || (quorum_has_adopted(&set[NEW])
+	    && (set[OLD].count == 0 || quorum_has_adopted(&set[OLD])));
 	if (!view->synced || !view->settled)
 		return;
 	/* A quorum of the old voters knows the new ones, so every later round finds these. */
@@ -101,9 +101,9 @@ view_tick(struct core *core)
 	if (durable_ack(core) == 0 || !view->settled || core->close.state != CLOSE_NONE)
 		return;
 	if (own == NULL ? core->restoring == RESTORE_NONE
-	    : view->rules->wishes && (view->deferred || own->traits != hello_traits(core)
+	    : view->deferred || own->traits != hello_traits(core)
 	    || core->skip_untold || view->is_interim
-	    || (view->electorate.durable_from == 0 && voters_all_have(voters, TRAIT_DISK))))
+	    || (view->electorate.durable_from == 0 && voters_all_have(voters, TRAIT_DISK)))
 		view_ask_round(core);
 }
 
@@ -127,17 +127,6 @@ view_adopt(struct core *core)
 	view_commit(core);
 }
 
-/* By the older rules a state gives way to another history only for a backup, or if the beginning of
- * one of the two was interrupted. */
-static bool
-history_may_change(const struct core *core, const struct verdict *verdict)
-{
-	if (core->settings.durable && core->electorate.founding && core->log.end == 0)
-		return true;
-	return !verdict->founds && core->view.counts_me
-	    && (core->electorate.founding || core->view.electorate.founding);
-}
-
 /* False: this replica does not fit the log of the view.  It loses only in a round that has counted
  * its answer. */
 static bool
@@ -146,14 +135,10 @@ history_admits(struct core *core, const struct verdict *verdict, const struct he
 {
 	const struct hello *source = verdict->source;
 	const bool answered = round_hello(&core->round, own->id) != NULL;
-	const bool asks_again = !answered && (verdict->rules->rivals || !core->is_rival);
 	const uint64_t pause_ns = core->is_rival ? core->lease.length_ns : 1;
 
-	if (verdict->rules->rivals || core->origin == 0 || core->origin == source->says.origin)
-		core->is_rival = !verdict->replaces && !hello_fits(own, source, answered);
-	else
-		core->is_rival = !verdict->replaces && !history_may_change(core, verdict);
-	if (core->is_rival && asks_again) {
+	core->is_rival = !verdict->replaces && !hello_fits(own, source, answered);
+	if (core->is_rival && !answered) {
 		core->round.again_ns = now_ns + pause_ns;
 	} else if (core->is_rival) {
 		node_history_concede(core, verdict);
@@ -162,15 +147,13 @@ history_admits(struct core *core, const struct verdict *verdict, const struct he
 	return !core->is_rival;
 }
 
-/* Older members wait for the end of the weighting, or the last older voter has just gone. */
+/* The last voter without TRAIT_BY_NODES has just gone. */
 static bool
 view_is_interim(const struct core *core, const struct verdict *verdict)
 {
 	const struct voters *last = &election_base(verdict)->electorate.set[NEW];
 	const struct voters *next = &core->view.electorate.set[NEW];
 
-	if (core->round.ignored_count > 0)
-		return true;
 	return !voters_all_have(last, TRAIT_BY_NODES) && voters_all_have(next, TRAIT_BY_NODES)
 	    && voters_node_count(next) < next->count;
 }
@@ -260,7 +243,7 @@ members_note(struct core *core, uint64_t now_ns)
 {
 	struct view *view = &core->view;
 	struct voters *voters = &view->electorate.set[NEW];
-	uint64_t version = core->round.rules->wishes ? core->settings.version : 0;
+	uint64_t version = core->settings.version;
 	uint32_t backer_weight = 0, stayer_count = 0;
 	bool node_has_stayer = false;
 
@@ -306,13 +289,12 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		return;
 	hello_own(core, &own);
 	synced = election_is_synced(verdict, &own);
-	*view = (struct view) { .rules = verdict->rules, .start = source->length, .ack_ns = NEVER,
+	*view = (struct view) { .start = source->length, .ack_ns = NEVER,
 	    .origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin };
 	view->deferred = !election_voters(round, verdict, &view->electorate);
 	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL
 	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
 	view->is_interim = view_is_interim(core, verdict);
-	assert(view->rules->nodes || !electorate_is_weighted(&view->electorate));
 	if (!history_admits(core, verdict, &own, now_ns)
 	    || !node_history_admits(core, verdict, now_ns))
 		return;

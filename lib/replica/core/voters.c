@@ -32,11 +32,8 @@ voters_total(const struct voters *voters)
 }
 
 bool
-voters_are_quorum(const struct voters *voters, uint32_t weight, bool wins_tie,
-    const struct rules *rules)
+voters_are_quorum(const struct voters *voters, uint32_t weight, bool wins_tie)
 {
-	if (!rules->quorums)
-		return voters_are_majority(voters, weight);
 	return 2 * weight > voters_total(voters)
 	    || (wins_tie && voters->count > voters->size && 2 * weight == voters_total(voters));
 }

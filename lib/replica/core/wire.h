@@ -27,10 +27,10 @@
 #define WIRE_CLOSE_NODES	UINT64_C(0x016573636c706572)
 
 enum wire_type {
-	WIRE_ROUND = 1,		/* opens a round; with `ack` or `echo` it ends one */
+	WIRE_ROUND = 1,		/* opens a round, or ends one; see WIRE_CLOSE_NODES */
 	WIRE_HELLO,		/* wire_hello, and a wire_voter for each voter of both sets */
-	WIRE_CLOSE,		/* ends a round although some members have not answered */
-	WIRE_ACK,		/* only the head, or a note, which the first release ignores */
+	WIRE_CLOSE,		/* reveals a replica that is too old; see round.c */
+	WIRE_ACK,		/* only the head, or a note */
 	WIRE_COMMANDS,		/* entries */
 	WIRE_BEAT,		/* wire_beat */
 	WIRE_WANT,		/* wire_transfer */
@@ -48,7 +48,7 @@ struct wire_head {
 
 enum {
 	HELLO_RESTART = 1, HELLO_WHOLE = 2, HELLO_EACH_NODE = 4, HELLO_FOUNDING = 8,
-	HELLO_MODERN = 1 << 4,		/* it knows the notes, the flags below and their rules */
+	HELLO_MODERN = 1 << 4,
 	HELLO_CLOSING = 1 << 5,
 	HELLO_LEAVING = 1 << 6,		/* it gives up its vote */
 	HELLO_DECLINES = 1 << 7,	/* it does not want to lead */
@@ -59,19 +59,21 @@ enum {
 	HELLO_DAMAGED = 1 << 12,	/* its directory has lost one */
 	HELLO_REPLACES = 1 << 13,	/* it has a backup, with which a new history begins */
 	HELLO_SURE = 1 << 14,		/* its node would know of an earlier state */
-	HELLO_LINEAGE = 1 << 15,	/* it knows the annex, the flags below, and rivals */
+	HELLO_LINEAGE = 1 << 15,
 	HELLO_COPY = 1 << 16,		/* it lost its vote because its directory is a copy */
 	HELLO_AWAITS = 1 << 17,		/* a state is lost, and it begins no empty history */
 	HELLO_CHOSEN = 1 << 18,		/* its restart is for its own history, among rivals */
 	HELLO_RIVAL = 1 << 19,		/* it came late for a log that it does not fit */
 	HELLO_STAND_IN = 1 << 20,	/* its directory may be covered by a late volume */
-	HELLO_NODES = 1 << 21,		/* it knows weighted voters and ancestors */
+	HELLO_NODES = 1 << 21,
 	HELLO_KNOWS_STORED = 1 << 22,	/* it is empty, and has heard of a state on disk */
 	HELLO_UNCONFIRMED = 1 << 23,	/* its state is a copy that no check has confirmed */
 	HELLO_UNDECIDED = 1 << 24,	/* see check.c; it is read only from a directory */
 	HELLO_OUTDATED = 1 << 25,	/* a restart or restore has replaced its state */
 	HELLO_BOUNDS = 1 << 26,		/* in a directory: its promises and HELLO_RELEASES count */
 	HELLO_OUTVOTED = 1 << 27,	/* a majority has had another digest; see check.c */
+	/* Each HELLO has these.  A replica without them follows other rules. */
+	HELLO_PROTOCOL = HELLO_MODERN | HELLO_LINEAGE | HELLO_NODES,
 };
 
 enum {
@@ -90,7 +92,7 @@ enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS, NO
 #define WIRE_SKIPS	16
 #define WIRE_RUNS	64u
 #define TRAIT_DISK	(UINT64_C(1) << 32)	/* the bits below it are the program's version */
-#define TRAIT_MODERN	(UINT64_C(1) << 33)
+#define TRAIT_MODERN	(UINT64_C(1) << 33)	/* a stored voter may lack this and the next */
 #define TRAIT_SUSPECTS	(UINT64_C(1) << 34)	/* it knows recorded skips */
 #define TRAIT_BY_NODES	(UINT64_C(1) << 35)	/* it has HELLO_NODES and HELLO_EACH_NODE */
 
@@ -139,8 +141,7 @@ struct wire_hello {
 	uint64_t size[2], voter_count[2];
 };
 
-/* Weighted voters have this bit in `nodeid`, and an inverted id.  Older replicas take them all for
- * absent, and so never count them by their own rule. */
+/* In a HELLO and in a directory, weighted voters have this bit in `nodeid`, and an inverted id. */
 #define VOTER_MASKED	(UINT64_C(1) << 32)
 
 struct wire_voter {
