@@ -37,7 +37,7 @@ typedef uint64_t replica_handle_t;
 #define REPLICA_DIGEST_MAX	64u		/* bytes of a digest */
 #define REPLICA_CLOSE_MS	30000		/* the timeout of replica_finalize() */
 
-/* The options and the status have grown.  The symbols without a number serve older programs. */
+/* The symbols of these two functions have a number, which names the layout of their structures. */
 #define replica_initialize	replica_initialize_2
 #define replica_status_get	replica_status_get_2
 

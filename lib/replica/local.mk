@@ -23,7 +23,7 @@ libcorosync_replica_la_SOURCES = lib/replica/driver/bindings.c \
 	lib/replica/driver/callbacks.c \
 	lib/replica/driver/connection.c lib/replica/driver/crash.c lib/replica/driver/disk.c \
 	lib/replica/driver/mark.c lib/replica/driver/mark.h lib/replica/driver/nodes.c \
-	lib/replica/driver/notes.c lib/replica/driver/older.c lib/replica/driver/operator.c \
+	lib/replica/driver/notes.c lib/replica/driver/operator.c \
 	lib/replica/driver/reentry.c lib/replica/driver/replica.c lib/replica/driver/shell.h \
 	lib/replica/driver/snapshot.c lib/replica/driver/unfinished.c
 # The cleanup handlers must also run when a callback throws an exception of C++.
