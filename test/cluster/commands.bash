@@ -116,7 +116,7 @@ step_add()
 	needed_port=$(port_now) closed_at=$i bearable=(write reload)
 	order add "n$i" || return
 	state[i]=up
-	# Older versions of the command do not start Pacemaker, and none does without sbd.
+	# The command starts Pacemaker only if sbd is in use.
 	pacemaker_start "$i"
 }
 

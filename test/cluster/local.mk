@@ -52,7 +52,6 @@ EXTRA_DIST += test/cluster/deliveries.bash test/cluster/deliveries.test
 cluster_tests += test/cluster/setup_device.test test/cluster/setup_witness.test
 EXTRA_DIST += test/cluster/pair.bash test/cluster/witness_pacemaker.test
 cluster_tests += test/cluster/setup.test test/cluster/setup_change.test
-cluster_tests += test/cluster/setup_older.test
 cluster_tests += test/cluster/setup_upgrade.test
 cluster_tests += test/cluster/setup_files.test test/cluster/reports.test
 cluster_tests += test/cluster/setup_names.test test/cluster/setup_timeouts.test

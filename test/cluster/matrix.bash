@@ -11,10 +11,7 @@
 # shellcheck source=test/cluster/setup.bash
 . "$here/setup.bash"
 
-# The disturbance `older` needs daemons that neither probe a reload nor predict quorum.
-release=8eabeb20
-release_tree=${RELEASED:-$BUILD/test/cluster/released}/$release
-shape='' disturbances='' is_spoilt=yes nodes=() older_nodes=()
+shape='' disturbances='' is_spoilt=yes nodes=()
 
 # --- machines ---
 
@@ -46,8 +43,6 @@ package_describe()	# VERSION
 	printf '%s\n' "Package: corosync" "Version: 3.99+$1" "Architecture: all" \
 	    "Maintainer: none" "Description: none"
 }
-
-release_build() { bash "$here/upgrade_$release.test" --build > "$work/out" || show; }
 
 machine_provide()	# I
 {
@@ -195,24 +190,6 @@ files_write()
 	done
 }
 
-# With `older`, n1 and n3 have the programs and libraries of the release.
-versions_choose()
-{
-	local i part
-	for i in "${older_nodes[@]}"; do
-		in_machine "$i" umount --lazy "$BUILD"/{.libs,corosync}
-	done
-	older_nodes=()
-	is_disturbed_by older || return 0
-	for i in "${nodes[@]}"; do
-		[ "$i" != 2 ] || continue
-		older_nodes+=("$i")
-		for part in .libs corosync; do
-			in_machine "$i" mount --bind "$release_tree/$part" "$BUILD/$part" || return
-		done
-	done
-}
-
 cluster_start()
 {
 	local i units=(corosync)
@@ -227,7 +204,6 @@ cluster_start()
 	done
 	rm -f "$work"/{storage,mirror}/*
 	: > "$work/events"
-	versions_choose || return
 	files_write
 	if [ "$shape" = device ]; then
 		machine_provide 5
@@ -242,7 +218,7 @@ cluster_start()
 # Keeps the running daemons if only their files were disturbed.
 cluster_provide()	# SHAPE DISTURBANCE[+DISTURBANCE]
 {
-	local each only_files='^(none|reverted|[a-z]+@[a-z0-9]+)$' from_start='names|older|blocked'
+	local each only_files='^(none|reverted|[a-z]+@[a-z0-9]+)$' from_start='names|blocked'
 	[ "$is_spoilt$shape $disturbances" != "$1 $2" ] || return 0
 	[[ $shape == "$1" && $disturbances =~ $only_files && ! $2 =~ $from_start ]] || is_spoilt=yes
 	shape=$1 disturbances=$2
@@ -273,7 +249,6 @@ networks_close()
 }
 
 disturb_none() { :; }
-disturb_older() { [ "$(in_machine 1 corosync -v)" != "$(in_machine 2 corosync -v)" ]; }
 
 # These edits are not loaded.  The new ports are open, and the new networks are closed.
 disturb_votes() { files_edit "$1" 's/^quorum {/&\nexpected_votes: 4/'; }

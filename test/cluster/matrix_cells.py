@@ -23,12 +23,11 @@ Effect = Callable[[Cluster], None]
 
 DISTURBANCES = ["none", "votes@1", "votes@2", "votes@3", "votes@all", "address@1", "address@2",
                 "address@3", "address@all", "port@all", "closed", "stopped", "absent", "outside",
-                "revoted", "names", "older", "failing", "reverted"]
+                "revoted", "names", "failing", "reverted"]
 # Two disturbances at once, and those of Pacemaker, meet only the commands that they endanger.
 COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["start", "key"],
             "stopped+blocked": ["start"], "stopped+port@all": ["start"],
-            "names+stopped": ["start"], "older+stopped": ["stop", "start", "set-votes"],
-            "older+closed": ["set-port"], "older+revoted": ["stop"],
+            "names+stopped": ["start"],
             "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key"],
             "cornered": ["restart-one", "key"], "chained": ["restart-one", "restart", "upgrade"],
             "unmanaged": ["restart-one", "remove", "key"],

@@ -114,13 +114,6 @@ force_join_names()
 		stays_cut_off
 }
 
-# Without an older member, the daemons would refuse the reload themselves.
-force_load_path()
-{
-	cluster_provide three older+address@all && quorum_watch 1 && override paths reach sync &&
-		comes quorum_was_lost
-}
-
 force_relay()
 {
 	cluster_provide three none && udp_drop 1 "ip saddr { 10.77.0.2, 10.78.0.2 }" &&

@@ -57,7 +57,7 @@ class Cluster:
         times = {"usual_silence": 45000, "long_silence": 45000, "heartbeat_interval": 100,
                  "token": 30000, "consensus": 36000, **times}
         self.answers = {own: {
-            "file": "totem {\n}\n", "key": "", "installed": "version '3.99+0.3.0'", "links": "{}",
+            "file": "totem {\n}\n", "key": "", "installed": "version '3.99+0.6.0'", "links": "{}",
             "fencing": "{}", "votes": f"Node ID: {own}\nQuorate: Yes\nMembership information\n"
             + "".join(f" {n} 1 A,V,NMW 10.0.0.{n}\n" for n in ids),
             "witness": "runtime.votequorum.witness.able (str) = 1 2 3 4",

@@ -29,7 +29,6 @@ from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.commands.members import promises_s  # noqa: E402
 from corosync_setup.common import remarks  # noqa: E402
 from corosync_setup.common.fencing import DISK_UNKNOWN, Fencing, with_options  # noqa: E402
-from corosync_setup.common.programs import command  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
 from corosync_setup.judge import Machine, Picture, dangers, device_times_ms  # noqa: E402
 from corosync_setup.judge import triggered_by_leave, triggered_by_start, weigh  # noqa: E402
@@ -397,17 +396,13 @@ class Readers(unittest.TestCase):
                 count += 1
         self.assertGreaterEqual(count, 8)
 
-    def test_sentences_say_the_same_as_json(self):
-        def older(*words):
-            return CompletedProcess(words, 1, "", "") if "--json" in words else command(*words)
+    def test_corosync_3_tells_only_whether_it_starts(self):
+        for status in 0, 1:
+            def run(*words):
+                return CompletedProcess(words, 1 if "--json" in words else status, "", "")
 
-        samples = sorted(Path(__file__).parent.glob("stock/*.conf"))
-        self.assertTrue(samples)
-        for sample in samples:
-            new, old = (remarks.Remarks.read(agent_remarks.ask(run, str(sample)))
-                        for run in (command, older))
-            self.assertEqual(new[:3], old[:3])
-            self.assertCountEqual(new.reports, old.reports)
+            self.assertEqual(remarks.Remarks.read(agent_remarks.ask(run, "file")),
+                             (status == 0, 0, 0, [], {}))
 
 
 def quorate(rules, nodes, with_device):

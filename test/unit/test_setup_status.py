@@ -63,7 +63,7 @@ class Pair:
         self.programs: Programs = {part: (0, text) for part, text in {
             "quorumtool": f"Quorate: Yes\n{votes}\nMembership information\n 1 1 a\n 2 1 b\n",
             "cfgtool": '{"nodes": []}', "qdevice": "State: Connected", "witness": witness,
-            "corosync -v": "3.99+0.5.0", "exe -v": "3.99+0.5.0", "MainPID": "7", "--print": printed,
+            "corosync -v": "3.99+0.6.0", "exe -v": "3.99+0.6.0", "MainPID": "7", "--print": printed,
             "patience": "a (u32) = 1", "stats": "a (u32) = 1", "-t -c": json.dumps(TESTED),
             "pacemaker": "LoadState=loaded ActiveState=active", "crm_config": crm_config({}),
             "=configuration": "<configuration/>", "crm_node": "1 n1 member\n2 n2 member\n",
@@ -141,10 +141,6 @@ class Answers(unittest.TestCase):
                               ({"exe -v": (126, "")}, "running version"), (foreign, "The links"),
                               (STOPPED, "Fencing, because Pacemaker does not run")):
             self.assertRegex(Pair(PAIR).with_both(changed), f"^ok .*{text}")
-
-    def test_the_first_release_cannot_print_its_settings(self) -> None:
-        first = {"corosync -v": (0, "0.1.0"), "exe -v": (0, "0.1.0"), "--print": (1, "usage")}
-        self.assertEqual(Pair({}).with_both(first), "ok")
 
 
 def known_nodes(*attributes: str) -> Programs:
@@ -292,7 +288,8 @@ class Advice(unittest.TestCase):
     def test_the_dangers_of_an_unloaded_edit_are_named(self) -> None:
         pair, loaded = Pair({"quorum.expected_votes": "1"}), Pair({}).programs["--print"]
         assert loaded
-        with patch.object(survey.loaded, "read", lambda *_: ("totem {\n}\n", loaded[1])):
+        printed = json.dumps({**TESTED, "addresses": {"start": None}}) + "\n" + loaded[1]
+        with patch.object(survey.loaded, "read", lambda *_: ("totem {\n}\n", printed)):
             said = pair.with_both(tested(changes={"quorum.expected_votes": "reload"}))
         self.assertRegex(said, "Loading the files would lead to this: .*two partitions")
         self.assertNotIn("corosync-setup sync", said)

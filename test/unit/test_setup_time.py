@@ -5,6 +5,7 @@
 
 The daemons take the 10 s that `vc --times` allows them, and each request takes 50 ms.
 """
+import json
 import os
 import sys
 import unittest
@@ -28,6 +29,14 @@ def sleep(seconds):
     now += seconds
 
 
+def addresses_of(own):
+    """The real daemon finds none of these addresses on this machine."""
+    ends = {number: {"address": f"192.0.2.{number}", "port": 5405} for number in (1, 2, 3)}
+    paths = [{"nodeid": number, "from": ends[own], "to": ends[number]}
+             for number in ends if number != own]
+    return {"nodeid": own, "links": [{"link": 0, "local": [ends[own]], "paths": paths}]}
+
+
 class Machine:
     text = text_before = None
     mode, active, enabled = 0o644, True, False
@@ -42,12 +51,12 @@ class Machine:
     def send(self, request, *arguments):
         self.answer_at = now + 0.05
         self.result = None
-        if request in ("parse", "remarks"):
+        if request == "parse":
             # The wait for a real process must not move the virtual clock.
             with patch("time.sleep", real_sleep):
-                self.result = getattr(Agent(PLACES, []), request)(*arguments)
-            if request == "parse":      # This machine has none of the addresses.
-                self.result = self.result.partition("\n")[2]
+                said, _, keys = Agent(PLACES, []).parse(*arguments).partition("\n")
+            addresses = {"start": addresses_of(int(self.name[1])), "reload": None}
+            self.result = json.dumps({**json.loads(said), "addresses": addresses}) + "\n" + keys
         elif request in ("resolve", "is_own"):
             self.result = arguments
         elif request == "past_set_aside":

@@ -45,8 +45,7 @@ class Here:
 
     def __init__(self, name, directory):
         self.name, self.agent = name, Agent(Places(os.getcwd(), directory), [])
-        self.requests = {"parse": self.agent.parse, "remarks": self.agent.remarks,
-                         **witness_node.requests(self.agent)}
+        self.requests = {"parse": self.agent.parse, **witness_node.requests(self.agent)}
 
     def send(self, request, *arguments):
         self.result = self.requests[request](*arguments)

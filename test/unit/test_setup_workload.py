@@ -47,15 +47,15 @@ pacemaker.status_parse = functools.cache(pacemaker.status_parse)
 
 
 def group(states: str, on_disk: bool = True, **more: object) -> dict[str, Any]:
-    """Each node has a letter of STATES, or is frozen (F), too old to answer (O) or empty (-)."""
-    silent = {"F": "The process does not answer.", "O": "The process cannot be asked."}
-    replicas = [{"node": node, "pid": 9, "state": "UNKNOWN", "reason": silent[state]}
-                if state in silent else
+    """Each node has a letter of STATES, or is frozen (F) or empty (-)."""
+    replicas = [{"node": node, "pid": 9, "state": "UNKNOWN", "reason": "It does not answer."}
+                if state == "F" else
                 {"node": node, "pid": 9, "state": STATES[state], "reason": "Its reason.",
                  "voting": state == "R", "on_disk": on_disk}
                 for node, state in enumerate(states, 1) if state != "-"]
     return {"groups": [{"name": "g", "expected": len(states), "durable": on_disk, "history": "1",
-                        "replicas": replicas, **more}]}
+                        "majority": len(states) // 2 + 1, "by_nodes": False, "replicas": replicas,
+                        **more}]}
 
 
 class Machine:
@@ -356,7 +356,6 @@ class Replicas(Case):
                 ("RRR", [1, 2], "stop", "^refuse.*fewer nodes"),
                 ("RR-", [1], "restart", "^refuse.*repair"), ("RRC", [1], "stop", "^refuse.*repair"),
                 ("RRF", [1], "stop", "^refuse.*repair"), ("RRR-", [1], "remove", "^refuse.*repair"),
-                ("ROO", [2], "restart", "^warn.*not checked"),
                 ("RR", [1], "restart", "^warn.*pauses"), ("RR", [1], "stop", "^warn.*pauses"),
                 ("RR", [2], "remove", "^refuse.*Stop its program on n2"),
                 ("W-", [2], "remove", "^warn.*restart g")):

@@ -41,7 +41,6 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/core.py \
 	tools/setup/corosync_setup/agent/debs.py \
 	tools/setup/corosync_setup/agent/drbd.py \
-	tools/setup/corosync_setup/agent/fallback_ids.py \
 	tools/setup/corosync_setup/agent/fence_delays.py \
 	tools/setup/corosync_setup/agent/fencing.py \
 	tools/setup/corosync_setup/agent/files.py \

@@ -32,7 +32,7 @@ The modules here connect to the hosts, and make one model of the cluster:
     picture     the whole cluster as plain data
     judge       the dangers in such a picture
     forecast    the daemon's answers about quorum
-    fallback    the frozen rules of older daemons, with fallback_names for addresses
+    fallback    the rules for which no daemon can be asked, with fallback_names for addresses
 
     network     the addresses to write into a file
     addresses   the daemon's choice of addresses

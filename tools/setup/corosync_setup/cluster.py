@@ -188,7 +188,7 @@ class Cluster:
             self.hosts[number] in self.files, not self.found[number].pending()))
         names = {**{number: f"node {number}" for number in view.members},
                  **{number: host.name for number, host in hosts.items()}, **listed}
-        # In a mixed cluster, the first daemon that is new enough answers.
+        # A daemon that gives no answer is not asked again.
         asked = [self.hosts[n] for n in inside] or [self.hosts.get(source, self.local)]
 
         def ask(events: str) -> str:

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The rules for daemons that answer no questions: 0.4.0 and older, and Corosync 3.
+"""The rules for which no daemon can be asked.
 
-This copy is frozen, because those daemons do not change.  A new rule belongs into the daemon.
+That applies beside Corosync 3, to a file without a node list, and during a rollback.  This copy is
+frozen, so a new rule belongs into the daemon.
 """
 from __future__ import annotations
 
@@ -48,7 +49,7 @@ def _tie_node(file: Settings, ids: list[int]) -> int:
 
 
 def quorum_of(file: Settings) -> dict[str, Any]:
-    """Returns what a newer `corosync -t --json` has under "quorum"."""
+    """Returns what `corosync -t --json` has under "quorum"."""
     usual = file.number("quorum.votes", 1)
     votes = {node.id: node.number("quorum_votes", usual) for node in file.nodes}
     obstacle = _witness_obstacle(file, votes)

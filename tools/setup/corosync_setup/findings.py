@@ -152,8 +152,7 @@ class Findings:
         return said.changes if said else {}
 
     def has_unloaded_key(self) -> bool:
-        """With an older daemon, that may only mean that the file has been touched."""
-        return "totem.key" in self.pending() and bool(self.file and self.file.at_reload)
+        return "totem.key" in self.pending()
 
     def prediction(self, events: str) -> str:
         with suppress(ValueError, TypeError, LookupError, RecursionError):

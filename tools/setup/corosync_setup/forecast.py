@@ -24,7 +24,7 @@ class Forecast:
         self.known: dict[str, Answer | None] = {}
 
     def after(self, *events: str) -> Answer | None:
-        """None: the daemon is too old, or the one that has read a file is."""
+        """None: no daemon answers, or none has described one of the files."""
         if any(each.endswith(("=", ":")) for each in events):
             return None
         question = " ".join(events).replace("join=", f"{self.first}=", 1)

@@ -5,20 +5,19 @@ from __future__ import annotations
 
 from typing import Collection, Mapping
 
-from . import Failure, fallback_names
+from . import Failure
 from .addresses import End
-from .fallback_names import View
 from .host import Host
 from .network import is_usable
 from .settings import Settings
 
 Files = Mapping[int, Settings]      # by the id of the node, each as its own host reads it
+View = dict[End, list[str]]
 
 
 def _view(file: Settings) -> View:
     """Returns the addresses of a daemon that starts with the file."""
-    if file.at_start is None:
-        return fallback_names.lookup(file, file.host)
+    assert file.at_start
     return {end: file.at_start.of(end) for end in file.ends}
 
 
@@ -36,19 +35,13 @@ def _family_check(host: Host, addresses: list[str], link: int, used: str | None)
                       "the node list with 'corosync-setup set'.")
 
 
-def _own_check(file: Settings, view: View, end: End, used: str | None, wanted: set[str]) -> None:
+def _own_check(host: Host, addresses: list[str], link: int, wanted: set[str]) -> None:
     """Refuses if the node itself would miss the address at which the others look for it."""
-    is_told = file.at_start is not None and (file.at_reload is not None or not used)
-    choices = [set(filter(is_usable, view[end]))]
-    if not is_told:
-        view = fallback_names.lookup(file, file.host)
-        if not any(map(is_usable, view[end])):
-            choices += fallback_names.own_choices(file.host, view, end[1], used)
-    for taken in filter(None, choices):
-        if wanted.isdisjoint(taken):
-            raise Failure(f"For its name on link {end[1]}, {file.host.name} would use "
-                          f"{min(taken)}, but the others look for it at {min(wanted)}. Correct its "
-                          "/etc/hosts, or write an address with 'corosync-setup set'.")
+    taken = set(filter(is_usable, addresses))
+    if taken and wanted.isdisjoint(taken):
+        raise Failure(f"For its name on link {link}, {host.name} would use {min(taken)}, but the "
+                      f"others look for it at {min(wanted)}. Correct its /etc/hosts, or write an "
+                      "address with 'corosync-setup set'.")
 
 
 def _end_check(files: Files, views: Mapping[int, View], end: End, name: str) -> None:
@@ -64,7 +57,7 @@ def _end_check(files: Files, views: Mapping[int, View], end: End, name: str) -> 
             f"On {files[number].host.name} it has {', '.join(view[end]) or 'none'}."
             for number, view in views.items()))
     if wanted and owner in views:
-        _own_check(files[owner], views[owner], end, used, wanted)
+        _own_check(files[owner].host, views[owner][end], link, wanted)
 
 
 def check(files: Files) -> None:

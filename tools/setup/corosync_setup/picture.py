@@ -81,9 +81,7 @@ def _in_use(found: Findings) -> tuple[Rules, str]:
     if not loaded or loaded is found.file:
         return rules, key
     is_unloaded = found.has_unloaded_key() or not key
-    return (rules_of(loaded, loaded.said.get("silence_ms") or int(
-        found.match("times", r"\.usual_silence \(u32\) = ([0-9]{1,10})$") or rules.silence_ms)),
-            (UNLOADED_KEY if is_unloaded else key) * loaded.is_encrypted)
+    return rules_of(loaded), (UNLOADED_KEY if is_unloaded else key) * loaded.is_encrypted
 
 
 def _unlisted(names: Mapping[int, str], facts: Mapping[int, Fencing], shared: Fencing

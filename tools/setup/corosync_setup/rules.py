@@ -23,7 +23,7 @@ class Rules:
     has_witness: bool = False
     has_idle_witness: bool = False      # the file names one that does not count
     witness_ms: int = 0                 # how long a half may wait for it
-    # An older daemon tells neither of these.
+    # Only the daemon tells these, so the rules of fallback.py lack them.
     spec: str = ""                      # stands for the file in a question about quorum
     allows_two_sides: bool | None = None
 

@@ -118,7 +118,7 @@ class Settings:
         nodes: dict[int, Node] = {}
         printed = printed or host.call("parse", text)
         self.all: dict[str, str] = dict(re.findall(r"^(\S+) \(\w+\) = (.*)$", printed, re.M))
-        # The object of `corosync -t --json`.  It is empty if the program is too old.
+        # The object of `corosync -t --json`.  A switch has only the keys.
         self.said: dict[str, Any] = (json.loads(printed.partition("\n")[0])
                                      if printed.startswith("{") else {})
         for key, value in self.all.items():
@@ -161,8 +161,7 @@ class Settings:
     @functools.cached_property
     def remarks(self) -> Remarks:
         """The changes are those against the daemon that runs on the host."""
-        said = self.said or self.host.call("remarks", self.text)
-        return Remarks(*(said[name] for name in Remarks._fields))
+        return Remarks(*(self.said[name] for name in Remarks._fields))
 
     @functools.cached_property
     def quorum(self) -> dict[str, Any]:
@@ -174,12 +173,12 @@ class Settings:
 
     @functools.cached_property
     def at_start(self) -> Addresses | None:
-        """The choice of a daemon that starts on the host.  None: the program is too old."""
+        """The choice of a daemon that starts on the host.  A switch does not know it."""
         return Addresses.read(self.said["addresses"]["start"]) if self.said else None
 
     @functools.cached_property
     def at_reload(self) -> Addresses | None:
-        """None: no daemon runs that is new enough, or it would not find itself in this file."""
+        """None: no daemon of ours runs, or it would not find itself in this file."""
         said = self.said and self.said["addresses"]["reload"]
         return Addresses.read(said) if said else None
 

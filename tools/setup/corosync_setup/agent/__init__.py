@@ -6,8 +6,7 @@ A module with requests(Agent) is listed in main.REQUESTS.  Most serve the comman
 same name.
 
     server    the loop that answers requests
-    core      the lock, the configuration and the daemon, with files, remarks, fallback_ids and
-              versions
+    core      the lock, the configuration and the daemon, with files, remarks and versions
     survey    the answers for status and the judge, with fencing, fence_delays, libraries and loaded
     probes    datagrams that test ports
     workload  the services on top, with scheduler and replicas

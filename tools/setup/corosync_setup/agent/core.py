@@ -25,8 +25,7 @@ from ..common.checks import Check, Refusal, old_version_refusal
 from ..common.edit import COMMENT, Text
 from ..common.programs import command
 from ..common.protocol import SILENCE_S
-from . import remarks, versions
-from .fallback_ids import ids_of_names
+from . import versions
 from .files import Owner, file_read, file_write, owner_of, text_bytes, text_read
 
 LOCK_PATIENCE_S = 5
@@ -69,8 +68,6 @@ def _key_file_taken(content: str) -> tuple[str, str] | None:
 
 def _ids_of_names(keys: str) -> str:
     """Returns the lines for the ids that the daemon makes from host names."""
-    if not keys.startswith("{"):
-        return ids_of_names(keys)
     ids = {f"nodelist.node.{position}.": number for position, number in
            enumerate(json.loads(keys.partition("\n")[0])["nodeids"]) if number}
     return "".join(f"{node}nodeid (u32) = {number}\n" for node, number in ids.items()
@@ -153,7 +150,7 @@ class Agent:
                       f"failed, try again in {SILENCE_S} s.")
 
     def beats_expect(self, silence_s: int) -> None:
-        """The command asks for this, because one of an older version sends no heartbeats."""
+        """The command status sends no heartbeats, so the other commands ask for this."""
         self.silence_s = silence_s
 
     def begin(self) -> dict[str, object]:
@@ -182,36 +179,23 @@ class Agent:
                 "text": text, "text_before": text_read(self.file_before),
                 "mode": 0o644 if text is None else stat.S_IMODE(self.file.stat().st_mode),
                 "active": service("is-active", "corosync"),
-                "enabled": service("is-enabled", "corosync"),
-                # The commands of 0.2.0 run this agent, and refuse an answer without this member.
-                "pacemaker": service("is-active", "pacemaker")}
+                "enabled": service("is-enabled", "corosync")}
 
     def parse(self, text: str) -> str:
-        keys = self.check(text)[0]
+        keys = self.check(text)
         return keys + _ids_of_names(keys)
 
-    def check(self, text: str, **environment: str) -> tuple[str, str]:
-        """Returns the keys, and the sentences that the commands of 0.2.0 read.
-
-        Since 0.5.0, the daemon's JSON object stands in a line before the keys.
-        """
+    def check(self, text: str, **environment: str) -> str:
+        """Returns the daemon's JSON object in one line, and then the keys."""
         with _trial(text, **environment) as (file, run):
             done = run("corosync", "--json", "--print", "-c", str(file))
-            if not done.stdout.startswith("{"):
-                done = run("corosync", "--print", "-c", str(file))
         if done.returncode != 0 and (named := _key_file_taken(text)):
-            keys, said = self.check(named[0], **environment)
-            return f"{keys}totem.keyfile (str) = {named[1]}\n", said
+            return f"{self.check(named[0], **environment)}totem.keyfile (str) = {named[1]}\n"
         if done.returncode != 0:
             raise Refusal(Check.INVALID_SETTING, "The daemon does not accept the configuration:\n"
                           + done.stderr.replace(f"{file.parent}/", "").strip())
-        keys = re.sub(r"^\{.*", lambda line: json.dumps(_without_trial(json.loads(line[0]), file)),
+        return re.sub(r"^\{.*", lambda line: json.dumps(_without_trial(json.loads(line[0]), file)),
                       done.stdout)
-        return keys, re.sub(re.escape(str(file)) + r"(:\d+)?: ", "", done.stderr)
-
-    def remarks(self, text: str) -> dict[str, Any]:
-        with _trial(text) as (file, run):
-            return _without_trial(json.loads(remarks.ask(run, str(file))), file)
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
         old = file_read(self.file) or file_read(self.file_before) or b""

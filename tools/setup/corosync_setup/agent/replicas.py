@@ -17,7 +17,7 @@ from ..common.programs import command, must
 def survey() -> Any:
     """Returns the replica groups that corosync-replicatool reports.
 
-    The list is empty without that program, which the first releases and Corosync 3 lack.
+    The list is empty without that program, which Corosync 3 lacks.
     """
     if not shutil.which(REPLICA_TOOL):
         return []

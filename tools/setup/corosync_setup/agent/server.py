@@ -38,8 +38,8 @@ def request_find(requests: Requests, name: str, arguments: Any) -> Callable[...,
     try:
         inspect.signature(requests[name]).bind(*arguments)
     except (KeyError, TypeError):
-        raise Failure(f"corosync-setup does not know the request {name!r} in this form. Install "
-                      "the same version on all hosts.") from None
+        raise Failure(f"corosync-setup does not know the request {name!r} in this form."
+                      ) from None
     return requests[name]
 
 
@@ -77,8 +77,8 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
     own: Requests = {
         "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
-        "check": agent.check, "remarks": agent.remarks, "key_time": agent.key_time,
-        "members": agent.members, "enter": agent.enter, "beats_expect": agent.beats_expect,
+        "key_time": agent.key_time, "members": agent.members, "enter": agent.enter,
+        "beats_expect": agent.beats_expect,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "predict": lambda events: predict(command, events), "addresses": agent.addresses,

@@ -3,12 +3,10 @@
 """Queries and starts corosync's systemd unit, and the units that depend on it."""
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
-from typing import Any
 
-from ..common.programs import command, must
+from ..common.programs import must
 from .core import Agent, Requests
 
 
@@ -49,17 +47,9 @@ def _restarters() -> dict[str, str]:
             for unit in in_use if unit["Restart"] != "no"}
 
 
-def _votes() -> Any:
-    try:
-        return json.loads(command("corosync-quorumtool", "-s", "--json").stdout)
-    except ValueError:
-        return {"quorate": False, "members": []}
-
-
 def requests(agent: Agent) -> Requests:
     return {"restart": lambda: must("systemctl", "--no-block", "restart", "corosync"),
             "start": lambda: must("systemctl", "--no-block", "start", "corosync"),
             "restart_check": lambda: must("corosync", "-t", "-c", str(agent.file)),
             "restart_units": _units, "restart_restarters": _restarters,
-            "restart_votes": _votes,        # for the commands of 0.2.0
             "restart_lockspaces": lambda: [path.name for path in Path("/sys/kernel/dlm").glob("*")]}

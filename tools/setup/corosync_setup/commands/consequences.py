@@ -11,7 +11,7 @@ from ..settings import Settings
 def _is_pair(file: Settings) -> bool:
     """Whether two_node is in effect with this file.
 
-    Older daemons do not report that, so the answer is then derived from the file.
+    Without a node list the daemon cannot tell, so the answer is then derived from the file.
     """
     is_written = file.is_on("quorum.two_node") and len(file.nodes) == 2
     return bool(file.quorum.get("two_node", is_written and not file.has_device))

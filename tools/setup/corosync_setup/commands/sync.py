@@ -119,7 +119,7 @@ def _source_check(plan: Plan, number: int, source: Settings) -> None:
         source.host.call("restart_check")
     # Each member is compared, because a line without effect counts as loaded on its own node.
     for member, loaded in plan.in_use.items():
-        if member in plan.present.members and loaded.said:
+        if member in plan.present.members:
             source.validity_check(loaded)
     for kind, text in source.remarks.notable():
         say(f"{kind.capitalize()}: corosync -t on {source.host.name}: {text}")

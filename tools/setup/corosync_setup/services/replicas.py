@@ -18,9 +18,8 @@ class Group:
         self.report, self.names = report, names
         self.name: str = report["name"]
         self.expected: int = report["expected"]
-        # The tool reports no majority up to version 0.4.0.
-        self.majority: int = report.get("majority", self.expected // 2 + 1)
-        self.by_nodes: bool = report.get("by_nodes", False)
+        self.majority: int = report["majority"]
+        self.by_nodes: bool = report["by_nodes"]
         self.replicas = [each for each in report["replicas"] if each["node"] in names]
         self.voters: list[int] = [each["node"] for each in self.replicas if each.get("voting")]
         self.ready: list[int] = [each["node"] for each in self.replicas
@@ -60,11 +59,6 @@ class Group:
             left = sorted(set(left))
         if not gone or len(left) >= self.majority:
             return None
-        # The library of version 0.2.0 does not answer the tool.
-        older = [each for each in self.replicas
-                 if "cannot be asked" in each["reason"] and each["node"] not in leaving]
-        if len(left) + len(older) >= self.majority:
-            return self._unchecked()
         unit = "nodes with a ready replica" if self.by_nodes else "ready replicas"
         loss = (f"would lose its majority without {self._listed(gone)}: it needs {self.majority} "
                 f"{unit}, and would have {len(left)}.")
@@ -89,13 +83,10 @@ class Group:
                             f"until it is ready, and stop one on {self._listed(gone)}.",
                             Check.REPLICA_MAJORITY)
 
-    def _unchecked(self) -> Danger:
-        return self._danger("unchecked", "has replicas that do not answer, so its majority was "
-                            "not checked.", check=None)
-
     def _outage_warning(self, leaving: Collection[int], is_removal: bool) -> Danger | None:
         if not self.expected and self.nodes_in("UNKNOWN").intersection(leaving):
-            return self._unchecked()
+            return self._danger("unchecked", "has replicas that do not answer, so its majority was "
+                                "not checked.", check=None)
         if self.expected and is_removal:
             return self._danger("outage", "has no majority. If it still waits after the removal, "
                                 f"start it on all its nodes, and run: {self._line('restart')}",

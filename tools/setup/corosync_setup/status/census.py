@@ -66,7 +66,7 @@ class Reader(Agent):
 
     def call(self, request: str, text: str) -> str:
         """The name server may hang, so it is asked only if an id comes from an address."""
-        keys = self.check(text, RES_OPTIONS=probe.NO_NAME_SERVER)[0]
+        keys = self.check(text, RES_OPTIONS=probe.NO_NAME_SERVER)
         nodes = set(re.findall(r"^nodelist\.node\.\d+", keys, re.M))
         return keys if all(f"{node}.nodeid " in keys for node in nodes) else self.parse(text)
 

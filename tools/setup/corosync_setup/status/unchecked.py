@@ -58,7 +58,6 @@ class Unchecked:
 
     def _impossible(self) -> set[str]:
         return {*["links", "keys"] * self.is_foreign,
-                *["keys"] * (self.found.version("installed") == "0.1.0"),
                 *["pid"] * ("systemctl" in self.fencing.missing),
                 *["running"] * self._hides_program(),
                 *["delays"] * (not self.fencing.runs or "cibadmin" in self.fencing.missing)}

@@ -50,7 +50,7 @@ def _preferred(plan: Report) -> dict[tuple[int, int], str]:
 
 
 def _address_changes(found: Findings) -> list[str]:
-    """Names the first difference.  A stopped or older daemon has no two plans."""
+    """Names the first difference.  A stopped daemon or Corosync 3 has no two plans."""
     with suppress(TypeError, LookupError):
         plans = json_read(found.text("test"), dict)["addresses"]
         start, reload = _preferred(plans["start"]), _preferred(plans["reload"])

@@ -6,7 +6,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Collection, Mapping
 
-from .. import Failure, fallback_names, host_names
+from .. import Failure, host_names
 from ..cluster import equal_check
 from ..common.checks import Check, Refusal, refusing
 from ..common.constants import QDEVICE
@@ -145,8 +145,8 @@ class Join(Step):
             raise Refusal(Check.FULL_STOP,
                           f"With its new {key}, {file.host.name} could not join the others. Run: "
                           f"{stop_all(plan)} && {start_all(plan)}")
-        self._not_loaded(plan, peer, _unloaded(file, loaded, (number, peer)) if has_copy else
-                         next((found[0] for found in fallback_names.unloaded(pending)), None))
+        if has_copy:
+            self._not_loaded(plan, peer, _unloaded(file, loaded, (number, peer)))
 
     def _list_check(self, plan: Plan, before: Picture) -> None:
         """Refuses a start with a node list that lacks a running member.

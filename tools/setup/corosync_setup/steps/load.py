@@ -12,7 +12,7 @@ import time
 from dataclasses import dataclass, field
 from typing import Collection
 
-from .. import Failure, fallback_names, host_names
+from .. import Failure, host_names
 from ..addresses import End
 from ..cluster import node_names
 from ..common.checks import Check, Refusal, offer
@@ -124,7 +124,7 @@ class Load(Step):
         return [file.host for number, file in self.files.items() if number in nodes
                 and number in lacking and file.has_device and file.host not in plan.launched]
 
-    def _changed_ends(self, plan: Plan, olds: dict[int, Settings]) -> set[End]:
+    def _changed_ends(self, olds: dict[int, Settings]) -> set[End]:
         changed: set[End] = set()
         for number, old in olds.items():
             new = self.files[number]
@@ -134,10 +134,6 @@ class Load(Step):
                    if end[0] in known and old.ends.get(end) != new.ends[end]}
             changed |= own
             self.moves |= bool(own & old.ends.keys())
-            found = plan.cluster.found[number]
-            for key in fallback_names.unloaded(found.pending()) if old is found.file else ():
-                changed |= {end for end in new.ends if (key[1] or key[2]) in (None, str(end[1]))}
-                self.moves = True
             keys = [key for key, _ in old.keys.items() ^ new.keys.items()
                     if re.search(r"\.(bindnetaddr|mcastaddr)$", key)]
             if keys and new is self.file and not new.has_list:
@@ -186,7 +182,7 @@ class Load(Step):
         renaming_check(plan, current[0], self.file)
         with plan.options.checking(Check.UNNAMED_NODE):
             names_check(current[0], self.file)
-        if len(self.file.nodes) > 1 and (changed := self._changed_ends(plan, olds)):
+        if len(self.file.nodes) > 1 and (changed := self._changed_ends(olds)):
             self._paths_check(plan, changed)
         self._remaining_check(plan, current[0], members)
         self.merges |= self.moves

@@ -2,8 +2,8 @@
 # Copyright (c) 2026 The cluster executive authors
 """Decides whether a reload that has changed the voters may be rolled back.
 
-The daemons assume that a device or node which the restored file lacks is off, and older daemons
-know only their own file.  So nodes that miss the rollback could have a second quorum.
+The daemons assume that a device or node which the restored file lacks is off.  So nodes that miss
+the rollback could have a second quorum.
 """
 from __future__ import annotations
 
