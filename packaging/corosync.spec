@@ -5,6 +5,10 @@
 # them when it replaces the distribution's package.
 %global executive 0.7.0
 %{!?_unitdir:%global _unitdir /usr/lib/systemd/system}
+# Fedora's macros set CC and the compiler's options, so configure cannot choose Clang by itself.
+%if 0%(gcc -dumpversion 2> /dev/null | cut -d . -f 1) < 16
+%global toolchain clang
+%endif
 
 Name:           corosync
 Version:        3.99+%{executive}
@@ -13,16 +17,19 @@ Summary:        Daemon and tools of the cluster executive
 License:        BSD-3-Clause
 Source0:        corosync-%{executive}.tar.gz
 
-BuildRequires:  gcc
+BuildRequires:  (gcc >= 16 or clang >= 22)
 BuildRequires:  make
+BuildRequires:  pkgconfig(check) >= 0.15
+BuildRequires:  pkgconfig(json-c) >= 0.16
 BuildRequires:  pkgconfig(libqb) >= 2.0
 BuildRequires:  pkgconfig(ncursesw)
 BuildRequires:  pkgconfig(nss) >= 3.67
 BuildRequires:  pkgconfig(libibverbs)
 BuildRequires:  pkgconfig(librdmacm)
+BuildRequires:  python3 >= 3.11
 BuildRequires:  systemd-rpm-macros
 Requires:       corosynclib%{?_isa} = %{version}-%{release}
-Requires:       python3 >= 3.9
+Requires:       python3 >= 3.11
 Recommends:     openssh-clients
 %{?systemd_requires}
 

@@ -8,7 +8,7 @@
 # than that of this machine.
 tree_cache=${CLUSTER_TREES:-/var/cache/cluster-executive}${TREE_SUITE:+/$TREE_SUITE}
 tree_packages="corosync pacemaker pacemaker-cli-utils corosync-qdevice systemd-sysv dbus iproute2
-	logrotate openssh-client procps"
+	libjson-c5 logrotate openssh-client procps"
 
 . "$(dirname "${BASH_SOURCE[0]}")/../support/check.sh"
 
@@ -35,6 +35,11 @@ tree_make()			# DIRECTORY MIRROR
 	apt-config dump | grep -E '^Acquire::(Check|https?::|Index)' \
 	    > "$1/etc/apt/apt.conf.d/90host"
 	cp -L /etc/resolv.conf "$1/etc/resolv.conf"
+	if [ -n "${tree_needs_security-}" ]; then
+		echo "deb ${2%/}-security ${TREE_SUITE:-$VERSION_CODENAME}-security main" \
+		    >> "$1/etc/apt/sources.list"
+		tree_chroot "$1" apt-get update || return 1
+	fi
 	printf '#!/bin/sh\nexit 101\n' > "$1/usr/sbin/policy-rc.d"
 	chmod +x "$1/usr/sbin/policy-rc.d"
 	# shellcheck disable=SC2086
