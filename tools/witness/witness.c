@@ -229,11 +229,15 @@ static int
 name_sync(const char *path)
 {
 	char directory[PATH_MAX];
-	int fd;
+	int fd, r;
 
 	storage_directory(path, directory);
 	fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	return fd < 0 || (fsync(fd) < 0 && errno != EINVAL) ? -errno : 0;
+	if (fd < 0)
+		return -errno;
+	r = fsync(fd) < 0 && errno != EINVAL ? -errno : 0;
+	(void) close(fd);
+	return r;
 }
 
 static bool
