@@ -38,14 +38,14 @@ AC_SUBST([C_STANDARD])
 # Another level in CFLAGS stays, because the compiler would warn about a second definition.
 AC_MSG_CHECKING([whether _FORTIFY_SOURCE=3 suits CFLAGS])
 HARDEN_CFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3"
-cs_cflags=$CFLAGS
-CFLAGS="$HARDEN_CFLAGS $CFLAGS"
+cs_cflags=$CFLAGS cs_cppflags=$CPPFLAGS
+CFLAGS="$CPPFLAGS $HARDEN_CFLAGS $CFLAGS" CPPFLAGS=
 AC_COMPILE_IFELSE([AC_LANG_SOURCE([[
 #if _FORTIFY_SOURCE != 3 || !defined __OPTIMIZE__ || defined __SANITIZE_ADDRESS__
 #error
 #endif
 int variable;]])], [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); HARDEN_CFLAGS=])
-CFLAGS=$cs_cflags
+CFLAGS=$cs_cflags CPPFLAGS=$cs_cppflags
 HARDEN_CFLAGS="$HARDEN_CFLAGS -fstack-protector-strong"
 CS_OPTIONS([HARDEN_CFLAGS], [-fstack-clash-protection -fcf-protection -mbranch-protection=standard])
 AC_SUBST([HARDEN_CFLAGS])
@@ -115,7 +115,10 @@ AC_ARG_ENABLE([werror], AS_HELP_STRING([--enable-werror], [warnings are errors])
 AC_ARG_VAR([WARN_CFLAGS], [warning options of the C compiler, overriding those of the project])
 AS_IF([test -z "${WARN_CFLAGS+set}"], [
   WARN_CFLAGS="-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings -Wundef -Wswitch-enum -Wvla -Wformat=2 -Wno-format-nonliteral"
-  CS_OPTIONS([WARN_CFLAGS], [-Wflex-array-member-not-at-end -Wduplicated-cond -Wlogical-op])])
+  CS_OPTIONS([WARN_CFLAGS], [-Wflex-array-member-not-at-end -Wduplicated-cond -Wlogical-op])
+  # Unlike GCC, Clang also warns about a short list within a designated initializer.
+  AC_COMPILE_IFELSE([AC_LANG_SOURCE([[int variable = __clang__;]])],
+    [WARN_CFLAGS="$WARN_CFLAGS -Wno-missing-field-initializers"])])
 AS_IF([test "x$enable_werror" = xyes], [WARN_CFLAGS="$WARN_CFLAGS -Werror"])
 
 # The distribution's libraries have the names of ours.  Below /usr the loader takes those beside the

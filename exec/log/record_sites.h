@@ -8,7 +8,7 @@
 #define CORE_RECORD_SITES_H
 #include <corosync/record.h>
 
-enum record_site {
+enum record_site : uint16_t {
 	SITE_TEXT,			/* CS_RECORD_SITE_TEXT */
 	SITE_LOG,
 	SITE_CLOCK,

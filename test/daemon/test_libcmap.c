@@ -524,7 +524,7 @@ START_TEST(wrong_handles)
 	ck_assert_int_eq(seen.count, 1);
 	ck_assert_int_eq(cmap_fd_get(other, &fd), CS_ERR_BAD_HANDLE);
 	if (fork() == 0)
-		_exit(cmap_set_uint8(cmap, "f.g", 1));
+		_exit((int) cmap_set_uint8(cmap, "f.g", 1));
 	ck_assert_int_gt(wait(&status), 0);
 	ck_assert_int_eq(WEXITSTATUS(status), CS_ERR_BAD_HANDLE);
 }

@@ -7,6 +7,7 @@
  *	blocks_probe none|beyond|before|stale|twice|inside|lost
  */
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* neither a power of two nor a multiple of the sanitizer's granule */

@@ -126,7 +126,7 @@ main(void)
 	CHECK(replica_status_get(handle, &status) == CS_OK && status.state == REPLICA_CONNECTING);
 	CHECK(status.leader_until_ns == 0 && strstr(status.reason, "daemon") != NULL);
 	if (fork() == 0)
-		_exit(replica_barrier(handle, 0, NULL));
+		_exit((int) replica_barrier(handle, 0, NULL));
 	CHECK(wait(&child) > 0 && WEXITSTATUS(child) == CS_ERR_BAD_HANDLE);
 
 	CHECK(replica_barrier(handle, 0, &handle) == CS_OK);

@@ -493,8 +493,8 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_SIDES] = "sides that had to go on",
 	[CPG_COUNT_DEVICE_TAKEN] = "votes taken from a living ring",
 	[CPG_COUNT_BYPASSES] = "tokens that bypassed a member",
-	[CPG_COUNT_HALVES] = "members of halves that won", [CPG_COUNT_MISHAPS] = "faults of "
-	    "witnesses",
+	[CPG_COUNT_HALVES] = "members of halves that won",
+	[CPG_COUNT_MISHAPS] = "faults of witnesses",
 	[CPG_COUNT_LATE_WRITES] = "late writes to witnesses",
 	[CPG_COUNT_PATIENCE] = "requests for patience granted",
 	[CPG_COUNT_PATIENT_SIDES] = "sides that patience has kept",
