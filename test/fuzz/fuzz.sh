@@ -9,16 +9,18 @@
 #	FUZZ_SECONDS=20		time for each target; 0: no limit
 #	FUZZ_RUNS=-1		executions of each target; -1: no limit
 #	FUZZ_BYTES=4096		size of the largest input
-#	FUZZ_CC=clang		a compiler with libFuzzer (Debian: clang, libclang-rt-14-dev)
+#	FUZZ_CC=clang-22	a compiler with libFuzzer (Debian: clang-22, libclang-rt-22-dev)
 #
 # New inputs are written to fuzz/corpus.TARGET and findings to fuzz/, both in the build tree.
 top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
-cc=${FUZZ_CC:-clang}
+cc=${FUZZ_CC:-clang-22}
 seconds=${FUZZ_SECONDS:-20}
 runs=${FUZZ_RUNS:--1}
 targets=${*:-wire totem config cpg ipc data_ring sync crypto door cfg votequorum replica lastword
 	dispatch cmap sam hello broker explain text import kernel replies witness}
-flags="-g -O1 -std=gnu2x -D_GNU_SOURCE
+# The other options for the language may be those of GCC.
+standard=$(sed -n 's/^C_STANDARD = \([^ ]*\).*/\1/p' Makefile)
+flags="-g -O1 $standard -fstrict-flex-arrays=3 -D_GNU_SOURCE
 	-fsanitize=fuzzer,address,undefined,implicit-conversion,local-bounds
 	-fno-sanitize-recover=all -fno-omit-frame-pointer -fno-sanitize-coverage=stack-depth"
 
@@ -57,11 +59,11 @@ int LLVMFuzzerTestOneInput(const unsigned char *d, unsigned long n) { return d =
 	>fuzz/probe.c
 # shellcheck disable=SC2086
 $cc $flags -o fuzz/probe fuzz/probe.c 2>fuzz/probe.log || {
-	echo "$cc cannot build a libFuzzer program here: apt-get install clang libclang-rt-14-dev"
+	echo "$cc cannot build a libFuzzer program: apt-get install clang-22 libclang-rt-22-dev"
 	exit 1
 }
 
-includes=$(pkg-config --cflags libqb; pkg-config --silence-errors --cflags nss)
+includes=$(pkg-config --cflags libqb nss json-c)
 
 # This code is not instrumented, because it takes much time and finds nothing.  The search for the
 # most similar known name compares millions of letters, and libFuzzer would examine each comparison.
@@ -121,8 +123,8 @@ build() {
 		ar rc fuzz/parts.a $ours && $cc $flags -o "fuzz/$1" $own fuzz/parts.a $others
 }
 
-$cc -g -O1 -fsanitize=address -include "$top/test/fuzz/blocks.h" -I"$top" -o fuzz/blocks_probe \
-	"$top/test/fuzz/blocks_probe.c" "$top/test/fuzz/blocks.c" || exit 1
+$cc -g -O1 "$standard" -fsanitize=address -include "$top/test/fuzz/blocks.h" -I"$top" \
+	-o fuzz/blocks_probe "$top/test/fuzz/blocks_probe.c" "$top/test/fuzz/blocks.c" || exit 1
 fuzz/blocks_probe none || {
 	echo "FAIL: with blocks.c a correct program ends with an error"
 	exit 1

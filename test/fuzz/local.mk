@@ -97,7 +97,7 @@ EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/f
 EXTRA_DIST += test/fuzz/fuzz_agent.py test/fuzz/fuzz_status.py
 TESTS += test/fuzz/fuzz_status.py
 
-# This target is not part of make check.  It needs clang with libFuzzer: clang, libclang-rt-14-dev.
+# This target is not part of make check.  It needs clang-22 and libclang-rt-22-dev.
 .PHONY: check-fuzz fuzz-parts
 check-fuzz:
 	srcdir=$(abs_top_srcdir) $(top_srcdir)/test/fuzz/fuzz.sh $(FUZZ_TARGETS)
