@@ -5,9 +5,8 @@
 # C is looked at line by line after comments, strings and character constants were taken out; the
 # house style (a function's braces stand alone in column one) makes that enough to see functions.
 #
-# Marks that a source line may carry in a comment:
-#   tidy: flat switch	in a function of up to 120 lines that is one flat switch over an enum
-#   tidy: open set	on a `default:` over names that are no closed enum of ours
+# A function of up to 120 lines that is one flat switch over an enum may carry the comment
+# "tidy: flat switch".
 
 function say(line, rule, text)
 {
@@ -70,11 +69,6 @@ function columns(s,    parts, n, i, width)
 			width += 8 - width % 8
 	}
 	return width
-}
-
-function calls(code, name)
-{
-	return code ~ ("(^|[^A-Za-z0-9_.>])" name "[ \t]*\\(")
 }
 
 # --- layering ----------------------------------------------------------------------------------
@@ -208,123 +202,7 @@ function check_include(line,    name, angle, folder, why)
 		say(FNR, "layering", "includes " name "; " why)
 }
 
-# --- calls -------------------------------------------------------------------------------------
-
-function ban(name, where, remedy)
-{
-	if ((where == "" || FILENAME ~ where) && calls(code, name))
-		say(FNR, "banned-call", name "(); " remedy)
-}
-
-function check_calls()
-{
-	if (code !~ /\(/)
-		return
-	ban("strcpy", "", "snprintf() or memcpy() with the size checked")
-	ban("stpcpy", "", "snprintf() or memcpy() with the size checked")
-	ban("strcat", "", "snprintf() into what is left")
-	ban("strncpy", "", "snprintf(): strncpy may leave no terminator")
-	ban("strncat", "", "snprintf() into what is left")
-	ban("sprintf", "", "snprintf()")
-	ban("vsprintf", "", "vsnprintf()")
-	ban("gets", "", "fgets() or getline()")
-	ban("atoi", "", "strtol() with its end pointer and errno checked")
-	ban("atol", "", "strtol() with its end pointer and errno checked")
-	ban("atoll", "", "strtoll() with its end pointer and errno checked")
-	ban("atof", "", "strtod() with its end pointer checked")
-	ban("strtok", "", "strsep() or strtok_r()")
-	ban("tmpnam", "", "mkstemp()")
-	ban("mktemp", "", "mkstemp()")
-	ban("gethostbyname", "", "getaddrinfo()")
-	ban("rand", "", "exec/base/prng.h with a seed that the host gives")
-	ban("alloca", "", "a fixed array or malloc()")
-	ban("sleep", "^exec/", "a timer of the main loop, or a timed wait on a condition")
-	ban("usleep", "^exec/", "a timer of the main loop, or a timed wait on a condition")
-	ban("localtime", "^(exec|lib)/", "localtime_r()")
-	ban("gmtime", "^(exec|lib)/", "gmtime_r()")
-	ban("ctime", "", "strftime()")
-	ban("system", "^(exec|lib|tools)/", "no shell: fork() and execv() if it must be")
-	ban("popen", "^(exec|lib|tools)/", "no shell: fork() and execv() if it must be")
-	ban("assert", "^exec/", "cs_assert(), which release builds keep")
-	if (FILENAME ~ /^exec\// && FILENAME !~ /^exec\/daemon\/main\.c$/)
-		ban("exit", "", "return a negative errno; only exec/daemon/main.c ends the process")
-	ban("exit", "^lib/", "return a cs_error_t; a library never ends its process")
-	# These end only the processes that they have made.
-	if (FILENAME !~ /^lib\/(sam\/sam_(supervisor|instance)|replica\/driver\/snapshot)\.c$/)
-		ban("_exit", "^lib/", "return a cs_error_t; a library never ends its process")
-	ban("abort", "^lib/", "return a cs_error_t; a library never ends its process")
-}
-
-# A declaration in a function whose bracket holds a lower-case name.
-function check_vla(    inside)
-{
-	if (in_function == 0)
-		return
-	if (code !~ /^\t+[a-z][A-Za-z0-9_ ]* \**[a-z_0-9]+\[[^]]*\][^(]*;/)
-		return
-	if (code ~ /^\t+(return|goto|case|else|static|extern) /)
-		return
-	inside = code
-	sub(/^[^[]*\[/, "", inside)
-	sub(/\].*$/, "", inside)
-	gsub(/sizeof *\([^)]*\)/, "", inside)
-	gsub(/sizeof [a-z_0-9.>*-]+/, "", inside)
-	if (inside ~ /(^|[^A-Za-z0-9_])[a-z_]/)
-		say(FNR, "vla", "array of variable length; a named constant, or malloc()")
-}
-
-# Does a declaration leave the variable itself changeable?  Of a pointer the last level counts.
-function is_mutable(text)
-{
-	sub(/[ \t]*=.*$/, "", text)
-	if (text ~ /\(\*[^()]*\)[ \t]*\(/)	# a pointer to a function
-		return text !~ /\(\*[ \t]*const[^a-z_]/
-	sub(/[ \t]*\[.*$/, "", text)
-	if (text ~ /\*/)
-		sub(/^.*\*/, "", text)
-	return text !~ /(^|[^A-Za-z0-9_])const([^A-Za-z0-9_]|$)/
-}
-
-# Instances, not globals: a process can hold a hundred of each.  Static ones anywhere, those of
-# all files at file scope; a table that is const is no variable.  cm.c has a library that is loaded
-# once a process.
-function check_global(    name, behind)
-{
-	if (FILENAME !~ /^exec\/(totem|link|net|ipc|engines|base|crypto)\//)
-		return
-	if (FILENAME ~ /(assert|verbs\/cm)\.c$/ || code ~ /constexpr /)
-		return
-	if (code ~ /^\t*static / && code !~ /^\t*static (inline|_Noreturn)/ && is_mutable(code) &&
-	    (code ~ /^\t*static [^(]*[;=]/ || code ~ /^\t*static [^(]*\(\*[^;]*[;=]/)) {
-		say(FNR, "global", "variable outside every instance; put it into the struct")
-		return
-	}
-	if (in_function)
-		return
-	# The name behind a struct's body; what stands before the body says whether it is const.
-	if (code ~ /^\}[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*([;=]|\[)/) {
-		name = head
-		sub(/\{.*$/, "", name)
-		if (name !~ /(^|[^a-z_])(typedef|const|constexpr)([^a-z_]|$)/)
-			say(FNR, "global", "variable of the whole process; put it into a struct")
-		return
-	}
-	if (code !~ /^[A-Za-z_]/ || code ~ /^(static|typedef|return|goto|_Static_assert)[^A-Za-z_]/)
-		return
-	# Not a function, its head, or a type: a name with a value, dimensions or an end behind it.
-	name = code
-	if (name ~ /\(\*/)
-		sub(/\(\*[ \t]*/, "* ", name)
-	behind = "([ \t]*([;=]|\\[)|\\)\\(.*[;=])"
-	if (name !~ ("^[A-Za-z_][A-Za-z0-9_ \t*]*[ \t*][A-Za-z_][A-Za-z0-9_]*" behind))
-		return
-	if (name ~ /^(struct|union|enum)[ \t]+[A-Za-z0-9_]+[ \t]*;/)
-		return
-	if (is_mutable(code))
-		say(FNR, "global", "variable of the whole process; put it into a struct")
-}
-
-# --- functions and switches ----------------------------------------------------------------------
+# --- functions -----------------------------------------------------------------------------------
 
 function function_begin()
 {
@@ -342,48 +220,6 @@ function function_end(    lines, most)
 		say(in_function, "function-length", lines " lines, " most " at most; split it")
 	in_function = 0
 	last_function_end = FNR
-	depth = 0
-	switches = 0
-}
-
-# An enum's enumerators as far as a name tells (the caller leaves out macros of the file); errno,
-# address families, signals are open sets.
-function enum_like(label)
-{
-	if (label !~ /^[A-Z][A-Z0-9_]*$/)
-		return 0
-	if (label ~ /^(E[A-Z0-9]+|SIG[A-Z0-9]+|LOG_[A-Z]+|S_IF[A-Z]+)$/)
-		return 0
-	return label !~ /^(AF|SOCK|IPPROTO|SO|IP|IPV6|UDP|ICMP)_/
-}
-
-function check_switch(    label, i, opened, closed)
-{
-	if (code ~ /(^|[^a-z_])switch[ \t]*\(/) {
-		switches++
-		switch_depth[switches] = depth
-		switch_default[switches] = 0
-		switch_enum[switches] = 0
-	}
-	if (switches > 0 && code ~ /(^|[^a-z_])case /) {
-		label = code
-		sub(/^.*case[ \t]+/, "", label)
-		sub(/[ \t]*:.*$/, "", label)
-		gsub(/[() ]/, "", label)
-		if (enum_like(label) && !(label in macros))
-			switch_enum[switches] = 1
-	}
-	if (switches > 0 && code ~ /(^|[^a-z_])default[ \t]*:/ && $0 !~ /tidy: open set/)
-		switch_default[switches] = FNR
-	opened = gsub(/\{/, "{", code)
-	closed = gsub(/\}/, "}", code)
-	depth += opened - closed
-	while (switches > 0 && closed > 0 && depth <= switch_depth[switches]) {
-		if (switch_default[switches] && switch_enum[switches])
-			say(switch_default[switches], "enum-default", \
-			    "default: hides enumerators; name them, or mark: tidy: open set")
-		switches--
-	}
 }
 
 # --- files -----------------------------------------------------------------------------------
@@ -415,18 +251,16 @@ function file_begin()
 	is_c = FILENAME ~ /\.[ch]$/
 	seen_spdx = seen_copyright = 0
 	in_comment = in_function = in_macro = 0
-	depth = switches = 0
 	last_flat_mark = last_function_end = -100
 	head = ""
-	split("", macros)
 }
 
 BEGIN {
 	layers_define()
 	if (list_rules) {
-		n = split("banned-call blank-end columns copyright enum-default file-length " \
-		    "function-head function-length global indent layering line-comment operator " \
-		    "spdx unfinished vla", rules, " ")
+		n = split("blank-end columns copyright file-length function-head " \
+		    "function-length indent layering line-comment operator spdx unfinished", \
+		    rules, " ")
 		for (i = 1; i <= n; i++)
 			print rules[i]
 		exit
@@ -467,17 +301,11 @@ is_c {
 		say(FNR, "indent", "eight blanks; indent with tabs")
 	if (!was_comment && /^[ \t]*#[ \t]*include[ \t]*[<"]/)
 		check_include($0)
-	check_calls()
-	if (code ~ /^[ \t]*#[ \t]*define[ \t]/) {
-		split(code, words, " ")
-		macros[words[1] == "#" ? words[3] : words[2]] = 1
-	}
 	if (in_macro || code ~ /^[ \t]*#/) {
 		in_macro = $0 ~ /\\$/
 		next
 	}
 	gsub(/\[\[[^]]*\]\] */, "", code)
-	check_global()
 	if (code ~ /^\{[ \t]*$/) {
 		function_begin()
 	} else if (code ~ /^\}/ && in_function) {
@@ -486,10 +314,6 @@ is_c {
 	} else if (code ~ /^[A-Za-z_]/) {
 		head = code
 		head_line = FNR
-	}
-	if (in_function) {
-		check_vla()
-		check_switch()
 	}
 }
 

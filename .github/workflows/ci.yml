@@ -17,14 +17,19 @@ jobs:
       matrix:
         include:
           # Debian 12 has the versions of the linters that decide.
-          - {debian: 12, command: .ci/run}
-          - debian: 13
+          - {name: debian-12, image: 'debian:12', command: .ci/run}
+          # Debian builds with Clang 22.  This image has the other compiler.
+          - name: gcc-16
+            image: gcc:16
+            command: QUICKSTART_CONFIGURE=--enable-werror ./quickstart check && make -C build analyze
+          - name: debian-13
+            image: debian:13
             command: >-
-              ./quickstart && QUICKSTART_PACKAGES='valgrind cppcheck abigail-tools spin qemu-system-x86
+              ./quickstart && QUICKSTART_PACKAGES='valgrind clang-tidy-22 abigail-tools spin qemu-system-x86
               busybox-static xz-utils zstd ibverbs-providers libqpid-proton11-dev python3-qpid-proton'
               ./quickstart check && make -C build -j"$(nproc)" check
     container:
-      image: debian:${{ matrix.debian }}
+      image: ${{ matrix.image }}
       # The cluster tests make network and mount namespaces.  Some tests need an init that reaps.
       options: --privileged --init
     steps:
@@ -39,7 +44,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-debian-${{ matrix.debian }}
+          name: logs-${{ matrix.name }}
           path: build*/**/*.log
   all:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -82,9 +87,9 @@ jobs:
     steps:
       - run: >-
           apt-get -q update && apt-get -q install --yes --no-install-recommends ca-certificates git
-          check clang libclang-rt-14-dev libqpid-proton11-dev python3 nftables iproute2 procps
+          check clang-22 llvm-22 libclang-rt-22-dev libqpid-proton11-dev python3 nftables iproute2 procps
           build-essential debhelper dh-python debootstrap gpg gpg-agent systemd e2fsprogs rpm
-          qemu-system-x86 qemu-user busybox-static valgrind spin cppcheck
+          qemu-system-x86 qemu-user busybox-static valgrind spin
           python3-qpid-proton xz-utils zstd ibverbs-providers openssh-client libwrap0
           gcc-i686-linux-gnu gcc-s390x-linux-gnu gcc-aarch64-linux-gnu
           libc6-dev-i386-cross libc6-dev-s390x-cross libc6-dev-arm64-cross

@@ -11,20 +11,27 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
 failed=0
 
+built config.status
+build=$PWD
 mkdir "$work/tree" && cd "$work/tree" || exit 99
 mkdir -p exec lib tools examples test include scripts python/corosync python/tests
 mkdir -p tools/setup/corosync_setup
-for file in .eslintrc.json .flake8 .shellcheckrc scripts/lint.accepted scripts/lint.h \
-    scripts/lint.accepted-newer python/pyproject.toml; do
+for file in .clang-tidy .eslintrc.json .flake8 .shellcheckrc scripts/lint.accepted \
+    python/pyproject.toml; do
 	cp "$top/$file" "$file" || exit 99
 done
 touch python/corosync/__init__.py python/build_wheel.py tools/setup/corosync_setup/__init__.py
-echo 'int good;' > exec/good.c
+echo 'const int good = 1;' > exec/good.c
 echo '# No file is exempt.' > scripts/lint.exempt
+
+lint()			# LINTER
+(
+	cd "$build" && PATH=${only:-$PATH} "$top/scripts/lint" "$work/tree" "$1" > "$work/out" 2>&1
+)
 
 lints()			# TEXT LINTER STATUS PATTERN
 {
-	PATH=${only:-$PATH} "$top/scripts/lint" . "$2" > "$work/out" 2>&1
+	lint "$2"
 	if [ $? -eq "$3" ] && grep -q -e "$4" "$work/out"; then
 		echo "ok - $2: $1"
 	elif [ -z "${only-}" ] && reason=$(grep -o '# SKIP .*another version.*' "$work/out"); then
@@ -43,14 +50,37 @@ finds()			# LINTER FILE RULE
 	cat > "$2"
 	lints "a fault in $2" "$1" 1 "${2##*/}:[0-9].*$3"
 	case $1 in
-	cppcheck | mypy) rm "$2" ;;
+	clang-tidy-22 | mypy) rm "$2" ;;
 	*) echo "$2" >> scripts/lint.exempt ;;
 	esac
 	lints "nothing else is found" "$1" 0 "^ok 1 - $1\$"
 }
 
-finds cppcheck test/new.c arrayIndexOutOfBounds << 'END'
-int f(void) { int a[2] = { 0 }; return a[2]; }
+# Each line that must have a finding ends with the name of the check, and no other line has one.
+planted_check()
+{
+	cp -R "$top/test/unit/planted/." . && find . -name '*.planted' | while read -r file; do
+		mv "$file" "${file%.planted}"
+	done || exit 99
+	grep -r -n -o '/[*] finds: [^ ]*' exec lib tools test | sed 's,/[*] finds: , ,' |
+	    sort > "$work/planted"
+	lints "planted bugs are a failure" clang-tidy-22 1 '^not ok 1 '
+	sed -n 's/^\([^ :]*:[0-9]*:\)[0-9]*: [a-z ]*: .*\[\(.*\)\]$/\1 \2/p' "$work/out" |
+	    sed 's/ clang-[a-z]*-/ /' | sort -u > "$work/found"
+	if diff "$work/planted" "$work/found"; then
+		echo "ok - clang-tidy-22: it finds the $(wc -l < "$work/planted") bugs, and no more"
+	else
+		echo "not ok - clang-tidy-22: the findings (>) are not the planted bugs (<)"
+		failed=1
+	fi
+	find exec lib tools test -name 'planted*' -exec rm {} +
+}
+
+if case_needs clang-tidy-22 "planted bugs"; then
+	planted_check
+fi
+finds clang-tidy-22 test/new.cc core.NullDereference << 'END'
+int f() { int *p = nullptr; return *p; }
 END
 finds shellcheck test/new.test SC2086 << 'END'
 #!/usr/bin/env bash
@@ -70,30 +100,39 @@ finds mypy python/corosync/new.py no-untyped-def << 'END'
 def f(x): return x
 END
 
-if case_needs git "changed files" && case_needs cppcheck "changed files"; then
-	echo 'int f(void) { int a[2] = { 0 }; return a[2]; }' > test/old.c
+if case_needs git "changed files" && case_needs clang-tidy-22 "changed files"; then
+	echo 'int main() { int a[2] = {}; return a[2]; }' > test/old.c
+	echo '/* empty */' > test/old.h
 	git init -q . 2> /dev/null && git add . && LINT_SINCE=$(git write-tree) || exit 99
 	export LINT_SINCE
-	lints "an unchanged file is left out" cppcheck 0 '^ok 1 - cppcheck$'
+	lints "an unchanged file is left out" clang-tidy-22 0 '^ok 1 - clang-tidy-22$'
 	cp test/old.c test/new.c
-	lints "a new one is read" cppcheck 1 'new.c:1'
+	lints "a new one is read" clang-tidy-22 1 'new.c:1'
 	echo >> test/old.c
-	lints "so is a changed one" cppcheck 1 'old.c:1'
+	lints "so is a changed one" clang-tidy-22 1 'old.c:1'
+	cp test/new.c test/old.h
+	lints "so is a header that no changed file includes" clang-tidy-22 1 'old.h:1'
 	unset LINT_SINCE
 fi
 
 mkdir "$work/other"
-cat > "$work/other/cppcheck" << 'END'
+printf '#!/bin/sh\n' > tools/other.sh
+cat > "$work/other/shellcheck" << 'END'
 #!/bin/sh
-if [ "$1" = --version ]; then echo "Cppcheck $VERSION"; else echo "exec/good.c:1: newRule"; fi
+if [ "$1" = --version ]; then echo "version: $VERSION"; else echo "tools/other.sh:1: newRule"; fi
 END
-chmod +x "$work/other/cppcheck"
+cat > "$work/other/clang-tidy-22" << 'END'
+#!/bin/sh
+[ "$1" = --version ] && echo "LLVM version 22.1.0"
+END
+chmod +x "$work/other"/*
 only=$work/other:$PATH
-export VERSION=2.10
-lints "a finding of the version that decides is a failure" cppcheck 1 '^not ok 1 '
-VERSION=2.100.1
-lints "a finding of another version is a skip" cppcheck 0 '^ok 1 - cppcheck # SKIP '
-lints "it is printed all the same" cppcheck 0 '^# .*newRule'
+export VERSION=0.9.0
+lints "a finding of the version that decides is a failure" shellcheck 1 '^not ok 1 '
+VERSION=0.90.1
+lints "a finding of another version is a skip" shellcheck 0 '^ok 1 - shellcheck # SKIP '
+lints "it is printed all the same" shellcheck 0 '^# .*newRule'
+lints "a run that fails without a finding is a failure" clang-tidy-22 1 'clang-tidy has failed'
 
 mkdir "$work/empty"
 only=$work/empty

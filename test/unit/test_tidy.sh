@@ -73,35 +73,11 @@ put exec/totem/ok.c <<'END'
 #include "exec/base/buf.h"
 #include "exec/totem/ok.h"
 
-static const int table[] = { 1, 2 };
-
-/* strcpy( in a comment and "sleep(" in a string are no calls. */
+/* Neither // in a comment nor one in a string begins a comment. */
 const char *
-ok_text(enum ok ok, int error, char c)
+ok_text(char c)
 {
-	char text[OK_TEXT_BYTES_MAX];
-	struct ok copy[sizeof table / sizeof table[0]];
-
-	switch (error) {
-	case EAGAIN:
-		return "sleep(1) strcpy(a, b)";
-	default:
-		break;
-	}
-	switch (c) {
-	case '"':
-		return "//";
-	default:
-		break;
-	}
-	switch (ok) {
-	case OK_ONE:
-	case OK_TWO:
-		break;
-	default:	/* tidy: open set */
-		break;
-	}
-	return my_strcpy(text, copy);
+	return c == '"' ? "//" : "";
 }
 END
 put exec/totem/ok.h < /dev/null
@@ -179,102 +155,24 @@ statements 800 | breaks file-length test/unit/bad.c 803 "803 lines in test"
 } | breaks function-length exec/base/bad.c 20 "a mark that belongs to the function before"
 printf 'int f(int x)\n{\n}\n' | breaks function-head exec/base/bad.c 4 "type and name on one line"
 
-# --- calls ---------------------------------------------------------------------------------------
+# --- C23 -----------------------------------------------------------------------------------------
 
-for call in strcpy stpcpy strcat strncpy strncat sprintf vsprintf gets atoi atol atoll atof strtok \
-	tmpnam mktemp gethostbyname rand alloca ctime; do
-	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
-		breaks banned-call tools/top/bad.c 7 "$call()"
-done
-for call in sleep usleep exit assert localtime gmtime system popen; do
-	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
-		breaks banned-call exec/daemon/bad.c 7 "$call() in exec"
-done
-for call in exit _exit abort; do
-	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
-		breaks banned-call lib/cpg/bad.c 7 "$call() in lib"
-done
-printf "int\\nf(int x)\\n{\\n\\treturn 1'000 + strcpy(x);\\n}\\n" |
-	breaks banned-call tools/top/bad.c 7 "strcpy() after a digit separator"
-printf 'int\nf(int n)\n{\n\tuint8_t x[n + 1];\n}\n' | breaks vla lib/cpg/bad.c 7 "char x[n + 1]"
-printf 'int\nf(int n)\n{\n\tstruct a *x[n];\n}\n' | breaks vla test/unit/bad.c 7 "struct a *x[n]"
-printf 'static int count;\n' | breaks global exec/totem/bad.c 4 "a static variable"
-printf 'int\nf(int n)\n{\n\tstatic int x = 0;\n}\n' |
-	breaks global exec/engines/cpg/bad.c 7 "a static variable in a function"
-while IFS= read -r line; do
-	printf '\n%s\n' "$line" | breaks global exec/totem/bad.c 5 "$line"
-	printf '\n%s\n' "$line" | breaks global exec/base/bad.c 5 "$line"
-done <<'END'
-int count;
-struct queue queue;
-unsigned int limit = 5;
-static const char *last;
-const char *names[2];
-uint64_t *slots[4] = { NULL };
-extern int count;
-_Thread_local int count;
-void (*hook)(int);
-static void (*hook)(int) = NULL;
-END
-printf 'struct {\n\tint a;\n} state;\n' |
-	breaks global exec/base/bad.c 6 "a variable of an unnamed struct"
-printf 'static struct s {\n\tint a;\n} state = { 1 };\n' |
-	breaks global exec/totem/bad.c 6 "a static variable of a struct that is defined with it"
-put exec/base/tables.c <<'END'
-static const char *const names[] = { "a" };
-const struct kind kinds[] = {
-	{ 1 },
-};
-extern const unsigned int kind_count;
-const char *name_of(int kind);
-void (*hook_of(int kind))(int);
-static void (*const hook)(int) = NULL;
-struct forward;
-struct kind {
-	int count;
-	void (*call)(int);
-};
-typedef struct {
-	int a;
-} kind_t;
-static const struct {
-	int a;
-} one = { 1 };
-_Static_assert(1 == 1, "");
-enum color { COLOR_RED = 1 };
-enum size : uint8_t { SIZE_SMALL = 1 };
+put exec/base/new.c <<'END'
+#include <stdckdint.h>
+
 constexpr unsigned int LIMIT = 1'000;
-static constexpr char *NOTHING = nullptr;
-static_assert(LIMIT == 1'000);
-[[nodiscard]] bool is_small(int size);
-END
-clean "tables, prototypes and types"
-rm "$tree/exec/base/tables.c"
-printf 'int\nf(enum k k)\n{\n\tswitch (k) {\n\tcase K_ONE:\n\tdefault:\n\t\tbreak;\n\t}\n}\n' |
-	breaks enum-default exec/daemon/bad.c 9 "default: over an enum"
-printf 'int\nf(enum k k)\n{\n\tswitch (k) {\n\tdefault:\n\tcase K_ONE:\n\t\tbreak;\n\t}\n}\n' |
-	breaks enum-default exec/daemon/bad.c 8 "default: first"
 
-printf 'int\nf(enum k k)\n{\n\tif (k)\n\t\tswitch (k) {\n\t\tcase K_ONE: default: break; }\n}\n' |
-	breaks enum-default exec/daemon/bad.c 9 "default: on the line of a case"
-printf 'int\nf(enum k k)\n{\n\tswitch (k) {\n\tcase 1:\n\tcase (K_TWO):\n\tdefault:\n\t}\n}\n' |
-	breaks enum-default exec/daemon/bad.c 10 "default: behind an enumerator in brackets"
-put exec/daemon/open.c <<'END'
-#define WIRE_ONE 1
-
-int
-f(uint32_t function)
+[[nodiscard]] static bool
+is_quote(unsigned int c)
 {
-	switch (function) {
-	case WIRE_ONE:
-		return 1;
-	default:
-		return 0;
-	}
+	return c == u8'"' || c == 0x1'00;
 }
 END
-clean "default: over numbers that are macros"
-rm "$tree/exec/daemon/open.c"
+clean "attributes, digit separators and checked arithmetic"
+rm "$tree/exec/base/new.c"
+echo "int x = 1'000; // x" | breaks line-comment exec/base/bad.h 4 "after a digit separator"
+printf '[[nodiscard]] int f(int x)\n{\n}\n' |
+	breaks function-head exec/base/bad.c 4 "after an attribute"
 
 # --- layering -------------------------------------------------------------------------------------
 

@@ -30,7 +30,6 @@ snapshot_alloc(size_t bytes)
 		(void) madvise(data, bytes + 1, MADV_HUGEPAGE);
 		return data;
 	}
-	/* cppcheck-suppress memleak */
 	return NULL;
 }
 
