@@ -79,7 +79,7 @@ asan_unit_parts = corosync lastword $(addprefix corosync-,cfgtool cmapctl cpgtoo
 asan-build-unit:
 	source=$$($(srcdir)/scripts/unconfigured asan/source) || exit; \
 	test -e asan/config.status || { mkdir -p asan && cd asan && CONFIG_SHELL=/bin/sh \
-	    "$$source/configure" --enable-silent-rules CFLAGS='$(asan_flags)' \
+	    "$$source/configure" --enable-silent-rules CC='$(CC)' CFLAGS='$(asan_flags)' \
 	    LDFLAGS='-fsanitize=address,undefined' >configure.log; }
 	cd asan && $(MAKE) $(quick_libtool) $(asan_unit_parts)
 asan-build: asan-build-unit
@@ -129,4 +129,4 @@ check-all-long: all
 	MAKE='$(MAKE)' CC='$(CC)' $(top_srcdir)/test/long
 
 analyze:
-	srcdir=$(abs_top_srcdir) $(abs_top_srcdir)/test/analyze.sh
+	CC='$(CC)' $(abs_top_srcdir)/test/analyze.sh

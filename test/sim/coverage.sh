@@ -19,15 +19,21 @@ shift
 dir=$(pwd)/coverage-sim
 seeds=${COVERAGE_SEEDS:-300} large=${COVERAGE_LARGE:-3}
 here=$sources/test/sim
+cc=$("$sources/test/support/compiler")
+# Each compiler has its own reader for its counters.
+case $cc in
+*clang*) gcov="$($cc -print-prog-name=llvm-cov) gcov" ;;
+*) gcov=gcov$(echo "$cc" | sed -n 's/^[^ ]*gcc\(-[0-9]*\) .*/\1/p') ;;
+esac
 
 rm -rf "$dir"
 mkdir -p "$dir"
 for file; do
-	${CC:-cc} -std=gnu2x -D_GNU_SOURCE -I"$sources" -I"$sources/include" -O0 --coverage -c \
+	$cc -D_GNU_SOURCE -I"$sources" -I"$sources/include" -O0 --coverage -c \
 	    -o "$dir/$(basename "$file" .c).o" "$sources/$file"
 done
 for program in vs vc scenario; do
-	${CC:-cc} --coverage -o "$dir/$program" "$dir"/*.o $(printenv "COVERAGE_PARTS_$program")
+	$cc --coverage -o "$dir/$program" "$dir"/*.o $(printenv "COVERAGE_PARTS_$program")
 done
 
 cd "$dir"
@@ -39,5 +45,5 @@ for kind in only progress; do
 done
 SIM_VS=./vs SIM_VC=./vc srcdir=$sources "$here/scenarios.sh"
 CK_TIMEOUT_MULTIPLIER=10 ./scenario
-gcov -b -c ./*.o >/dev/null
+$gcov -b -c ./*.o >/dev/null
 awk -f "$here/coverage.awk" ./*.c.gcov

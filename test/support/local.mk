@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The fixtures that several tests share.
 EXTRA_DIST += test/support/libcheck.h test/support/cancel.h test/support/releases \
-	test/support/timed.bash
+	test/support/timed.bash test/support/compiler
 EXTRA_DIST += test/support/check.sh test/support/daemon.sh test/support/skip.h \
 	test/support/unit_command.sh test/support/tally.py test/support/quick_libtool
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests that start no daemon.  Without _SOURCES, NAME is made of NAME.c.  A test links the
 # objects of libraries.  With flags of its own, automake would compile all its sources again.
-EXTRA_DIST += test/unit/abi
+EXTRA_DIST += test/unit/abi test/unit/planted
 unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_fplay.sh test/unit/test_headers.sh \
 	test/unit/test_install.sh test/unit/test_keygen.sh test/unit/test_man.sh \
@@ -13,6 +13,7 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_setup_time.py test/unit/test_setup_judge.py test/unit/test_setup_files.py \
 	test/unit/test_setup_past.py test/unit/test_setup_uidgid.py test/unit/test_setup_status.py
 unit_scripts += test/unit/test_explain.py
+unit_scripts += test/unit/test_hardening.sh
 unit_scripts += test/unit/test_setup_members.py
 unit_scripts += test/unit/test_setup_steps.py test/unit/test_setup_rollback.py
 unit_scripts += test/unit/test_setup_failover.py test/unit/test_setup_layout.py

@@ -15,14 +15,15 @@ set -u -o pipefail
 export LC_ALL=C COROSYNC_INSTANCE=none-$$
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 . "$top/test/support/check.sh"
-test_needs nm readelf
+test_needs gcc nm readelf
 ours=$(cd .libs && pwd) || exit 99
 unpacked=$PWD/test/cluster/unpacked
 abi=$top/test/unit/abi
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
-read -r -a cc <<< "${CC:-cc}"
+# Only GCC has the option -aux-info.  Any version of it can compile a user's program.
+cc=(gcc)
 ulimit -c 0
 sonames=(lib{cfg.so.7,cmap.so.4,corosync_common.so.4,cpg.so.4,quorum.so.5,sam.so.4,votequorum.so.8})
 
@@ -145,9 +146,11 @@ ok "a program with the distribution's sam.h is restarted" sam_works "$headers" "
 
 # test_libcmap.c calls every function.
 read -r -a others < <(pkg-config --libs libqb check)
+read -r -a cc < <("$top/test/support/compiler")
 program_build "$headers" "$theirs" -I"$top" "$top/test/daemon/test_libcmap.c" \
     "$ours/libcmapdaemon.a" "${others[@]}" -lpthread
 ok "test_libcmap, built for the distribution, passes with our library" program_run "$ours"
+cc=(gcc)
 
 # --- abidiff ---
 
