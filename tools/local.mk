@@ -12,6 +12,7 @@ include tools/top/local.mk
 include tools/setup/local.mk
 include tools/replicatool/local.mk
 include tools/witness/local.mk
+tools/%.o: AM_CPPFLAGS += $(JSON_CFLAGS)
 
 # Users other than root run these, and their PATH may lack sbin.  On some systems the two
 # directories are the same.

@@ -149,5 +149,6 @@ void daemon_clear_say(const struct daemon *daemon);	/* when the addresses are kn
 
 /* daemon_json.c; `compares` adds the changes against the running daemon. */
 void daemon_json_print(struct daemon *daemon, bool starts, bool compares);
-void daemon_json_change(bool is_first, const char *key, enum config_need need);
+struct json_object;
+void daemon_json_change(struct json_object *changes, const char *key, enum config_need need);
 #endif

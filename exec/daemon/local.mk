@@ -22,4 +22,5 @@ corosync_SOURCES += exec/daemon/nodes_check.c
 # pkg-config also names the TLS and mail libraries of NSS, which the daemon does not use.
 corosync_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 corosync_LDADD = libcore.la libtotem.la libnet.la libipc.la libbase.la $(QB_LIBS) \
-	-ldl -lpthread
+	$(JSON_LIBS) -ldl -lpthread
+exec/daemon/daemon_json.$(OBJEXT): AM_CPPFLAGS += $(JSON_CFLAGS)

@@ -401,7 +401,7 @@ begin(struct daemon *d)
 	if (d->options->json)
 		daemon_json_print(d, starts(r), /* compares= */ starts(r) && instance_find(d) == 0);
 	else if (d->options->test && starts(r) && instance_find(d) == 0)
-		reload_compare_print(d);
+		reload_compare_print(d, NULL);
 	if (d->options->print && starts(r))
 		daemon_keys_print(d);
 	if (d->options->test || r < 0)

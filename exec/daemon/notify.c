@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
-#include "exec/base/text.h"
+#include <corosync/util/escape.h>
 #include "exec/config/value.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"

@@ -27,9 +27,11 @@ int reload_paths(struct reload *reload, const void *request, size_t len);
 
 /* Stores the addresses in use for `corosync -t`. */
 void reload_plan_write(const struct daemon *daemon);
+struct json_object;
 /* For `corosync -t`: prints for each key that the running daemon has in another form whether a
- * reload applies the new value.  Prints nothing when no daemon runs. */
-void reload_compare_print(struct daemon *daemon);
+ * reload applies the new value.  Prints nothing when no daemon runs.  The keys are also added
+ * to `changes`, unless that is NULL. */
+void reload_compare_print(struct daemon *daemon, struct json_object *changes);
 /* For struct shell_config. */
 void reload_on_stranger(void *daemon, const uint8_t *data, size_t len);
 #endif

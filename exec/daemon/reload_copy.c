@@ -166,7 +166,8 @@ reload_copy_remove(const struct daemon *d)
 struct comparison {
 	const struct config *now, *next;
 	unsigned int reload_count, restart_count;
-	bool blocked, json;
+	struct json_object *changes;	/* NULL: no JSON is printed */
+	bool blocked;
 	bool breaks_link;
 };
 
@@ -177,8 +178,8 @@ change_print(struct comparison *c, const struct config_change *change)
 	    "restart, all nodes together" };
 	const enum config_need need = config_change_needs(change, c->now, c->next);
 
-	if (c->json)
-		daemon_json_change(c->reload_count + c->restart_count == 0, change->key, need);
+	if (c->changes != NULL)
+		daemon_json_change(c->changes, change->key, need);
 	if (c->reload_count + c->restart_count == 0)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
 	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", change->key,
@@ -275,11 +276,11 @@ started_load(const struct daemon *d, struct reload_file *started, struct reload_
 }
 
 void
-reload_compare_print(struct daemon *d)
+reload_compare_print(struct daemon *d, struct json_object *changes)
 {
 	char path[COPY_PATH_MAX];
 	struct reload_file *now = calloc(1, sizeof *now), *started = calloc(1, sizeof *started);
-	struct comparison comparison = { .next = &d->config, .json = d->options->json };
+	struct comparison comparison = { .next = &d->config, .changes = changes };
 	struct config_change change = { .key = "" };
 	struct kv *next = kv_new(KV_CLIENT_BYTES_MAX);
 

@@ -18,8 +18,8 @@
 #include <qb/qblog.h>
 #include <qb/qbutil.h>
 
+#include <corosync/util/escape.h>
 #include "exec/base/assert.h"
-#include "exec/base/text.h"
 #include "exec/log/log.h"
 #include "exec/log/log_target.h"
 #include "exec/log/recorder.h"

@@ -336,7 +336,7 @@ START_TEST(cfgtool_text)
 	ck_assert_int_eq(tool("-a 2", out, sizeof out), 0);
 	ck_assert_str_eq(out, "fd00::2\n");
 	ck_assert_int_eq(tool("-s --json", out, sizeof out), 0);
-	ck_assert_ptr_nonnull(strstr(out, "\"name\": \"n\\\"1\", \"local\": false"));
+	ck_assert_ptr_nonnull(strstr(out, "\"name\": \"n\\\"1\",\n      \"local\": false"));
 	/* The name of node 2 is in Latin-1, but JSON must be UTF-8. */
 	ck_assert_ptr_nonnull(strstr(out, "\"name\": \"K\\\\xF6ln2\""));
 	ck_assert_ptr_nonnull(strstr(out, "\"round_trip_us\": 123.456"));
@@ -372,7 +372,8 @@ START_TEST(cfgtool_links)
 	    "LINK ID 2 udp\n\taddr\t= 10.2.0.7\n\tstatus\t= 113d33n"));
 	ck_assert_ptr_null(strstr(out, "LINK ID 1"));
 	ck_assert_int_eq(tool("-s -i 10.7.0.7 --json", out, sizeof out), 0);
-	ck_assert_ptr_nonnull(strstr(out, "[{\"link\": 7, \"source\": \"10.7.0.7\""));
+	ck_assert_ptr_nonnull(strstr(out, "[\n        {\n          \"link\": 7,\n"
+	    "          \"source\": \"10.7.0.7\""));
 	ck_assert_int_eq(tool("-s -i 1", out, sizeof out), 1);
 	ck_assert_ptr_nonnull(strstr(out,
 	    "has link 0, address 10.0.0.7; link 2, address 10.2.0.7"));

@@ -153,7 +153,7 @@ chmod 644 "$dir/key"
 check "a key that others can read, as Proxmox writes it" status 0 -t -c "$dir/sealed"
 check "the warning about it" said "^warning: .*other users can read the key file"
 check "the same for programs" status 0 --json -c "$dir/sealed"
-check "the object" said '^{"starts": true, "silence_ms": [1-9].*"warning", "text": ".*other users'
+check "the object" said '^{ "starts": true, "silence_ms": [1-9].*"warning", "text": ".*other users'
 chmod 646 "$dir/key"
 check "a key that others can write, with which Corosync 3 runs" status 0 -t -c "$dir/sealed"
 check "the command that mends it" said "^warning: .*can write.*chmod 400 $dir/key"

@@ -71,7 +71,8 @@ check "empty ids: the id is made from the address" \
 number=0
 for end in '\r\n' '\n'; do
 	number=$((number + 1))
-	printf '%b' "# \0377\0\rc.a u8 9${end}c.a u8 $number$end${end}c.b str x $number$end" > "$dir/load"
+	printf '%b' "# \0377\0\rc.a u8 9${end}c.a u8 $number$end${end}c.b str x $number$end" \
+	    > "$dir/load"
 	check "cmapctl -p with $end" run 0 corosync-cmapctl -p "$dir/load"
 	check "cmapctl -p with $end: first key" is c.a "(u8) = $number"
 	check "cmapctl -p with $end: second key" is c.b "(str) = x $number"
@@ -87,9 +88,9 @@ printf 'c.a str x\rc.b str y\n' > "$dir/return"
 head -c 70000 /dev/zero | tr '\0' x > "$dir/long"
 for tool in corosync-cmapctl corosync-objctl; do
 	check "$tool -p with UTF-16" fails "Couldn't read .*UTF-16" $tool -p "$dir/wide"
-	check "$tool -p with UTF-16, no mark" fails "Couldn't read .*UTF-16" $tool -p "$dir/wide-no-mark"
-	check "$tool -p with CR after a comment" fails "Couldn't read .*CR only" $tool -p "$dir/returns"
-	check "$tool -p with CR after a value" fails "Couldn't read .*CR only" $tool -p "$dir/return"
+	check "$tool -p without a byte order mark" fails "UTF-16" $tool -p "$dir/wide-no-mark"
+	check "$tool -p with CR after a comment" fails "CR only" $tool -p "$dir/returns"
+	check "$tool -p with CR after a value" fails "CR only" $tool -p "$dir/return"
 	check "$tool -p with an endless line" fails "Couldn't read .*too long" $tool -p "$dir/long"
 	check "$tool -p with a directory" fails "Couldn't read " $tool -p "$dir"
 done

@@ -61,15 +61,16 @@ test_fuzz_replay_lastword_SOURCES = test/fuzz/target_lastword.c $(replay_common)
 test_fuzz_replay_hello_SOURCES = test/fuzz/target_hello.c $(replay_common)
 test_fuzz_replay_hello_LDADD = libipc.la libbase.la $(QB_LIBS)
 test_fuzz_replay_explain_SOURCES = test/fuzz/target_explain.c $(story_sources) \
-	tools/fplay/fplay_print.c tools/common/json.c $(replay_common)
+	tools/fplay/fplay_print.c $(replay_common)
+test_fuzz_replay_explain_LDADD = $(JSON_LIBS)
 test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c \
 	tools/fplay/fplay_file.c tools/fplay/fplay_find.c tools/fplay/fplay_merge.c \
-	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c tools/common/json.c \
+	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c \
 	tools/fplay/fplay_config.c tools/fplay/fplay_fence.c $(replay_common)
-test_fuzz_replay_import_LDADD = $(syntax_objects)
-test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/json.c tools/common/lines.c \
+test_fuzz_replay_import_LDADD = $(syntax_objects) $(JSON_LIBS)
+test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/lines.c \
 	exec/ring/shell_names.c exec/stats/stats_links.c exec/stats/stats_rows.c $(replay_common)
-test_fuzz_replay_text_LDADD = $(replay_libs)
+test_fuzz_replay_text_LDADD = $(replay_libs) $(JSON_LIBS)
 test_fuzz_replay_kernel_SOURCES = test/fuzz/target_kernel.c $(replay_common)
 test_fuzz_replay_kernel_LDADD = $(replay_libs) $(QB_LIBS)
 test_fuzz_replay_replies_SOURCES = test/fuzz/target_replies.c $(replay_common)

@@ -139,10 +139,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	memset(&story, 0, sizeof story);
 	FUZZ_REQUIRE(story_make(&story, &merge) == 0);
 	for (const struct incident *one = story.incidents; one != NULL; one = one->next) {
-		struct fplay_out out = { text, text + sizeof text };
+		json_object *object = story_json(&story, one);
 
-		story_json(&story, one, &out);
-		FUZZ_REQUIRE(memchr(text, '\n', (size_t) (out.at - text)) == NULL);
+		FUZZ_REQUIRE(json_object_object_get(object, "title") != NULL);
+		(void) json_object_put(object);
 		if (story_is_harmless(&story, one))
 			story_pauses_add(&story, one, &pauses);
 	}

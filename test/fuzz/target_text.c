@@ -7,6 +7,7 @@
  */
 #include <errno.h>
 
+#include <corosync/util/json.h>
 #include "exec/config/config.h"
 #include "exec/ring/shell_internal.h"
 #include "exec/stats/stats_internal.h"
@@ -135,8 +136,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	stdout = stderr = memory;
 	text_write(data, len, /* ascii= */ len % 2 == 0);
 	shown_len = (size_t) ftell(memory);
-	json_text(data, len);
-	json_len = (size_t) ftell(memory) - shown_len;
+	json_print(json_new_text(data, len), JSON_LINE);
+	json_len = (size_t) ftell(memory) - shown_len - 1;	/* without the newline */
 	if (lines_read(file, "", line_check, NULL))
 		FUZZ_REQUIRE(memchr(data, 0, len) == NULL || memchr(data, '#', len) != NULL);
 	else

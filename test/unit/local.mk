@@ -190,9 +190,9 @@ test_unit_recordmake_LDADD = libcore.la libbase.la -lpthread
 test_unit_timeline_records_LDADD = libcore.la libbase.la
 test_unit_test_fplay_SOURCES = test/unit/test_fplay.c test/unit/recordmake.c \
 	test/unit/recordmake.h tools/fplay/fplay_file.c tools/fplay/fplay_find.c \
-	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c tools/common/json.c \
-	tools/fplay/fplay_config.c
-test_unit_test_fplay_LDADD = libcore.la libbase.la $(CHECK_LIBS) -lpthread
+	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c \
+	tools/fplay/fplay_config.c tools/fplay/fplay_json.c
+test_unit_test_fplay_LDADD = libcore.la libbase.la $(JSON_LIBS) $(CHECK_LIBS) -lpthread
 
 # The example of a replicated program.
 test_unit_test_savings_SOURCES = test/unit/test_savings.c test/unit/savings_bus.c \

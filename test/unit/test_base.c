@@ -13,13 +13,13 @@
 #include <corosync/util/integer.h>
 #include <corosync/util/text.h>
 #include <corosync/util/utf8.h>
+#include <corosync/util/escape.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/base/limiter.h"
 #include "exec/base/nodebits.h"
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
-#include "exec/base/text.h"
 #include "test/support/libcheck.h"
 
 /* Bytes on the wire are little-endian on every machine. */

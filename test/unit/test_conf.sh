@@ -89,7 +89,8 @@ LC_ALL=C sed 's/version:/ver\o240sion:/' "$sample" >"$dir/byte-in-name"
 refused byte-in-name "the byte 0xA0, which is not UTF-8"
 if case_needs iconv "files in UTF-16"; then
 	for order in LE BE; do
-		{ printf '\357\273\277'; cat "$sample"; } | iconv -f UTF-8 -t UTF-16$order >"$dir/mark-$order"
+		{ printf '\357\273\277'; cat "$sample"; } |
+			iconv -f UTF-8 -t UTF-16$order >"$dir/mark-$order"
 		refused mark-$order "UTF-16, save it as UTF-8"
 		iconv -f UTF-8 -t UTF-16$order "$sample" >"$dir/no-mark-$order"
 		refused no-mark-$order "UTF-16, save it as UTF-8"

@@ -9,12 +9,14 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <json-c/json_tokener.h>
+
 #include "exec/base/prng.h"
 #include "exec/log/recorder.h"
 #include "test/support/libcheck.h"
 #include "test/unit/recordmake.h"
 #include "tools/fplay/fplay_file.h"
-#include "tools/fplay/fplay_print.h"
+#include "tools/fplay/fplay_json.h"
 
 #define SEEDS		300u
 #define FILE_BYTES	(1u << 19)
@@ -32,11 +34,32 @@ struct result {
 	char said[2048];
 };
 
+/* Also the line of a damaged event must be valid JSON. */
+static void
+json_check(json_object *layouts, const struct fplay_event *event, uint64_t number)
+{
+	json_object *object, *text = fplay_json_text(event);
+	char *line;
+	size_t len;
+	FILE *memory = open_memstream(&line, &len);
+
+	fplay_json_write(memory, layouts, event, number);
+	(void) fclose(memory);
+	object = json_tokener_parse(line);
+	if (json_object_get_uint64(json_object_object_get(object, "record")) != number
+	    || !json_object_equal(json_object_object_get(object, "text"), text))
+		ck_abort_msg("wrong JSON: %.500s", line);
+	(void) json_object_put(object);
+	(void) json_object_put(text);
+	free(line);
+}
+
 static void
 events_read(struct fplay_file *file, struct result *result)
 {
 	struct fplay_event event;
 	char line[LINE_BYTES];
+	json_object *layouts = json_new_object();
 	uint64_t last_ns = 0;
 
 	while (fplay_file_next(file, &event)) {
@@ -44,8 +67,7 @@ events_read(struct fplay_file *file, struct result *result)
 
 		result->out_of_order += event.monotonic_ns < last_ns;
 		last_ns = event.monotonic_ns;
-		fplay_json(&out, &event, ++result->events);
-		out.at = line;
+		json_check(layouts, &event, ++result->events);
 		fplay_line(&out, &event, result->events, true, true);
 		ck_assert(out.at <= out.end);
 		for (const char *at = line; at < out.at; at++)
@@ -54,6 +76,7 @@ events_read(struct fplay_file *file, struct result *result)
 		(void) snprintf(result->last, sizeof result->last, "%.*s",
 		    (int) (out.at - line - 1), line);
 	}
+	(void) json_object_put(layouts);
 }
 
 static struct result
@@ -89,7 +112,7 @@ START_TEST(events_come_back_in_their_order)
 	/* The ring of the traffic has gone round, that of the log has not. */
 	ck_assert_uint_eq(result.events, 4096 + 20 + 1);
 	ck_assert_uint_eq(result.log_lines, 20 + 1);
-	ck_assert_ptr_nonnull(strstr(result.last, "Log Message=the \\x1b[1mend"));
+	ck_assert_ptr_nonnull(strstr(result.last, "Log Message=the \\x1B[1mend"));
 }
 END_TEST
 

@@ -27,7 +27,7 @@ check "the causes are wrong" test "$(cut -d '"' -f 4 "$dir/explained" | xargs)" 
     "start loss link partition pause crash"
 ./corosync-fplay --explain --node 2 "$dir"/*.record > "$dir/out"
 check "a name does not stay text" \
-    grep -q '^1 pause of </script><i>two\\x1b harmed nothing: 0.5 s' "$dir/out"
+    grep -q '^1 pause of </script><i>two\\x1B harmed nothing: 0.5 s' "$dir/out"
 rm -f "$dir"/node[234].record
 for i in 1 2 3; do
 	test/unit/timeline_records $i ends "$dir/end$i" || exit 99

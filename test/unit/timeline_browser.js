@@ -134,7 +134,7 @@ async function incidents(page) {
 	check("the cards have the sentences of --explain", cards.join() === told.join(), cards);
 	const paused = page.locator("#changes button", { hasText: "Pause" });
 	check("a name stays text",
-		await paused.locator(".title").textContent() === "Pause: </script><i>two\\x1b");
+		await paused.locator(".title").textContent() === "Pause: </script><i>two\\x1B");
 	check("a card has the time for which delivery stopped",
 		await paused.locator(".took").textContent() === "delivery stopped 0.5 s");
 	const drawn = await page.evaluate(() => lanes.map((lane) => ["paused", "minority"].map((colour) =>

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/json.h>
 #include "tools/cfgtool/cfgtool_print.h"
-#include "tools/common/json.h"
 
 const corosync_cfg_link_t *
 cluster_link(const struct cluster *cluster, unsigned int nodeid, unsigned int number)
@@ -167,67 +167,68 @@ nodes_text(const struct cluster *cluster)
 
 /* --- JSON --- */
 
-static void
-json_link(const corosync_cfg_link_t *link, unsigned int number)
+static json_object *
+link_json(const corosync_cfg_link_t *link, unsigned int number)
 {
-	(void) printf("{\"link\": %u", number);
-	json_field(", ", "source", link->local_address);
-	json_field(", ", "address", link->address);
-	(void) printf(", \"port\": %u, \"enabled\": %s, \"connected\": %s, \"mtu\": %u", link->port,
-	    json_bool(link->enabled), json_bool(link->connected), link->mtu);
-	(void) printf(", \"tx_connected\": %s, \"rx_connected\": %s, \"in_use\": %s, "
-	    "\"unused\": %s, \"loss_permille\": %u", json_bool(link->tx_connected),
-	    json_bool(link->rx_connected), json_bool(link->in_use), json_bool(link->unused),
-	    link->loss_permille);
+	json_object *object = json_new_object();
+
+	json_add_uint(object, "link", number);
+	json_add_string(object, "source", link->local_address);
+	json_add_string(object, "address", link->address);
+	json_add_uint(object, "port", link->port);
+	json_add_bool(object, "enabled", link->enabled);
+	json_add_bool(object, "connected", link->connected);
+	json_add_uint(object, "mtu", link->mtu);
+	json_add_bool(object, "tx_connected", link->tx_connected);
+	json_add_bool(object, "rx_connected", link->rx_connected);
+	json_add_bool(object, "in_use", link->in_use);
+	json_add_bool(object, "unused", link->unused);
+	json_add_uint(object, "loss_permille", link->loss_permille);
 	if (link->round_trip_ns > 0)
-		(void) printf(", \"round_trip_us\": %" PRIu64 ".%03" PRIu64,
-		    link->round_trip_ns / 1000, link->round_trip_ns % 1000);
-	(void) putchar('}');
+		json_add(object, "round_trip_us", json_new_decimal("%" PRIu64 ".%03" PRIu64,
+		    link->round_trip_ns / 1000, link->round_trip_ns % 1000));
+	return object;
 }
 
-static void
-json_node(const struct cluster *cluster, const corosync_cfg_node_t *node)
+static json_object *
+node_json(const struct cluster *cluster, const corosync_cfg_node_t *node)
 {
-	const char *separator = "";
+	json_object *object = json_new_object(), *links;
 
-	(void) printf("    {\"nodeid\": %u", node->nodeid);
-	json_field(", ", "name", node->name);
-	(void) printf(", \"local\": %s, \"reachable\": %s", json_bool(node->local),
-	    json_bool(node->member));
-	(void) printf(", \"ignored\": %s, \"links\": [", json_bool(node->ignored));
+	json_add_uint(object, "nodeid", node->nodeid);
+	json_add_string(object, "name", node->name);
+	json_add_bool(object, "local", node->local);
+	json_add_bool(object, "reachable", node->member);
+	json_add_bool(object, "ignored", node->ignored);
+	links = json_add_array(object, "links");
 	for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
-		if (!is_shown(cluster, number))
-			continue;
-		(void) printf("%s", separator);
-		json_link(link_of(cluster, node, number), number);
-		separator = ", ";
+		if (is_shown(cluster, number))
+			json_append(links, link_json(link_of(cluster, node, number), number));
 	}
-	(void) putchar(']');
-	health_json(&cluster->health, (size_t) (node - cluster->node));
-	(void) putchar('}');
+	health_json(object, &cluster->health, (size_t) (node - cluster->node));
+	return object;
 }
 
 void
 cluster_json(const struct cluster *cluster, bool reachable_only)
 {
-	const char *separator = "\n";
+	json_object *object = json_new_object(), *nodes;
 
-	(void) printf("{\n  \"local_nodeid\": %u", cluster->local->nodeid);
-	json_field(", ", "transport", cluster->transport);
+	json_add_uint(object, "local_nodeid", cluster->local->nodeid);
+	json_add_string(object, "transport", cluster->transport);
 	if (cluster->health.count > 0)
-		json_field(",\n  ", "bypass_off", cluster->health.bypass_off);
-	if (cluster->silence.until != 0)
-		(void) printf(",\n  \"patience_until\": %" PRIu64 ", \"long_silence_ms\": %" PRIu32,
-		    cluster->silence.until, cluster->silence.ms);
-	(void) printf(",\n  \"nodes\": [");
+		json_add_string(object, "bypass_off", cluster->health.bypass_off);
+	if (cluster->silence.until != 0) {
+		json_add_uint(object, "patience_until", cluster->silence.until);
+		json_add_uint(object, "long_silence_ms", cluster->silence.ms);
+	}
+	nodes = json_add_array(object, "nodes");
 	for (size_t i = 0; i < cluster->count; i++) {
 		const corosync_cfg_node_t *node = &cluster->node[i];
 
 		if (reachable_only && (node->local || !node->member))
 			continue;
-		(void) printf("%s", separator);
-		json_node(cluster, node);
-		separator = ",\n";
+		json_append(nodes, node_json(cluster, node));
 	}
-	(void) printf("\n  ]\n}\n");
+	json_print(object, JSON_INDENTED);
 }

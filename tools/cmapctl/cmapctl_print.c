@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "tools/cmapctl/cmapctl_print.h"
-#include "tools/common/json.h"
 #include "tools/common/text.h"
+#include "tools/common/value.h"
 
 static const char *const type_names[] = {
 	[CMAP_VALUETYPE_INT8] = "i8", [CMAP_VALUETYPE_UINT8] = "u8",
@@ -38,36 +38,45 @@ type_parse(const char *name, cmap_value_types_t *ret_type)
 
 /* --- values --- */
 
+static void
+value_print(cmap_value_types_t type, const void *data, size_t len)
+{
+	if (value_is_number(type, len))
+		number_print(type, data, len);
+	else if (type == CMAP_VALUETYPE_STRING)
+		text_write(data, strnlen(data, len), /* ascii= */ false);
+	else
+		text_write(data, len, /* ascii= */ true);
+}
+
 /* JSON has numbers as numbers, and binary values as hexadecimal text. */
 static void
-value_print(cmap_value_types_t type, const uint8_t *data, size_t len, bool json)
+value_add(json_object *object, cmap_value_types_t type, const void *data, size_t len)
 {
-	const bool is_string = type == CMAP_VALUETYPE_STRING;
-
-	if (number_print(type, data, len, json))
-		return;
-	if (is_string)
-		len = strnlen((const char *) data, len);
-	if (json)
-		(is_string ? json_text : json_bytes)(data, len);
+	json_add_string(object, "type", type_name(type));
+	if (value_is_number(type, len))
+		json_add(object, "value", number_json(type, data, len));
+	else if (type == CMAP_VALUETYPE_STRING)
+		json_add(object, "value", json_new_text(data, strnlen(data, len)));
 	else
-		text_write(data, len, /* ascii= */ !is_string);
+		json_add(object, "value", bytes_json(data, len));
 }
 
 /* --- keys --- */
 
 void
-print_begin(const struct print *print)
+print_begin(struct print *print)
 {
 	if (print->json)
-		(void) putchar('{');
+		print->keys = json_new_object();
 }
 
 void
-print_end(const struct print *print)
+print_end(struct print *print)
 {
 	if (print->json)
-		(void) printf("%s}\n", print->count > 0 ? "\n" : "");
+		json_print(print->keys, JSON_INDENTED);
+	print->keys = NULL;
 }
 
 static void
@@ -79,7 +88,7 @@ line_print(const struct print *print, const char *key, cmap_value_types_t type, 
 	if (!print->quiet)
 		(void) printf("%s (%s)%s", key, type_name(type), shown ? " = " : "");
 	if (shown)
-		value_print(type, data, len, /* json= */ false);
+		value_print(type, data, len);
 	(void) putchar('\n');
 }
 
@@ -87,15 +96,11 @@ void
 print_key(struct print *print, const char *key, cmap_value_types_t type, const void *data,
     size_t len)
 {
-	if (print->json) {
-		(void) printf("%s\n  ", print->count > 0 ? "," : "");
-		json_text(key, strlen(key));
-		(void) printf(": {\"type\": \"%s\", \"value\": ", type_name(type));
-		value_print(type, data, len, /* json= */ true);
-		(void) putchar('}');
-	} else {
+	if (print->json)
+		value_add(json_add_named(print->keys, key, strlen(key), json_new_object()), type,
+		    data, len);
+	else
 		line_print(print, key, type, data, len);
-	}
 	print->count++;
 }
 
@@ -104,11 +109,12 @@ print_change(const struct print *print, const char *what, const char *key,
     const struct cmap_notify_value *value)
 {
 	if (print->json) {
-		(void) printf("{\"event\": \"%s\", \"key\": ", what);
-		json_text(key, strlen(key));
-		(void) printf(", \"type\": \"%s\", \"value\": ", type_name(value->type));
-		value_print(value->type, value->data, value->len, /* json= */ true);
-		(void) printf("}\n");
+		json_object *change = json_new_object();
+
+		json_add_string(change, "event", what);
+		json_add_string(change, "key", key);
+		value_add(change, value->type, value->data, value->len);
+		json_print(change, JSON_LINE);
 	} else {
 		(void) printf("%s> ", what);
 		line_print(print, key, value->type, value->data, value->len);

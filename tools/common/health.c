@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "tools/common/health.h"
-#include "tools/common/json.h"
 
 void
 health_read(cmap_handle_t stats, const corosync_cfg_node_t *nodes, size_t count,
@@ -56,10 +55,11 @@ health_line(const struct health *health, size_t *at, char line[HEALTH_LINE_BYTES
 }
 
 void
-health_json(const struct health *health, size_t index)
+health_json(json_object *node, const struct health *health, size_t index)
 {
-	if (index < health->count)
-		(void) printf(", \"sick\": %u, \"bypassed\": %s, \"bridge\": %" PRIu32,
-		    health->node[index].sick, json_bool(health->node[index].id == health->bypassed),
-		    health->node[index].bridge);
+	if (index >= health->count)
+		return;
+	json_add_uint(node, "sick", health->node[index].sick);
+	json_add_bool(node, "bypassed", health->node[index].id == health->bypassed);
+	json_add_uint(node, "bridge", health->node[index].bridge);
 }

@@ -9,6 +9,7 @@
 
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
+#include <corosync/util/json.h>
 
 #define HEALTH_NODES_MAX	512u
 #define HEALTH_LINE_BYTES	96u
@@ -28,6 +29,6 @@ void health_read(cmap_handle_t stats, const corosync_cfg_node_t *nodes, size_t c
     unsigned int link, struct health *ret_health);
 /* Writes the next sentence about a fault, or returns false.  `*at` begins with 0. */
 bool health_line(const struct health *health, size_t *at, char line[HEALTH_LINE_BYTES]);
-/* Prints fields of JSON for the node at this place, with a comma before each. */
-void health_json(const struct health *health, size_t index);
+/* Adds the members for the node at this place to its object. */
+void health_json(json_object *node, const struct health *health, size_t index);
 #endif

@@ -11,52 +11,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <corosync/util/utf8.h>
-#include "tools/common/json.h"
-
-/* Whether the text begins with \xNN. */
-static inline bool
-text_is_escape(const uint8_t *text, size_t len)
-{
-	static const char digits[16] = { '0', '1', '2', '3', '4', '5', '6', '7', '8', '9', 'A', 'B',
-	    'C', 'D', 'E', 'F' };
-
-	return len >= 4 && text[0] == '\\' && text[1] == 'x'
-	    && memchr(digits, text[2], sizeof digits) != NULL
-	    && memchr(digits, text[3], sizeof digits) != NULL;
-}
-
-/* C0, DEL and C1, and the characters of Unicode that end a line or change its direction. */
-static inline bool
-text_is_control(uint32_t code)
-{
-	return code < 0x20 || (code >= 0x7f && code < 0xa0) || (code >= 0x2028 && code <= 0x202e)
-	    || (code >= 0x2066 && code <= 0x2069);
-}
-
-/* The bytes of the first letter, or 0 if it is a control character or no valid UTF-8. */
-static inline size_t
-text_letter(const uint8_t *text, size_t len)
-{
-	const size_t size = utf8_size(text, len);
-
-	return size == 0 || text_is_control(utf8_code(text, size)) ? 0 : size;
-}
+#include <corosync/util/escape.h>
 
 /* `ascii`: other letters are escaped as well. */
 static inline void
 text_write(const void *text, size_t len, bool ascii)
 {
-	const uint8_t *at = text;
+	const enum text_rules rules = ascii ? TEXT_REVERSIBLE | TEXT_ASCII : TEXT_REVERSIBLE;
+	const uint8_t *bytes = text;
 
-	for (size_t size; len > 0; at += size, len -= size) {
-		size = text_letter(at, len);
-		if (size > 0 && (size == 1 || !ascii) && !text_is_escape(at, len)) {
-			(void) fwrite(at, 1, size, stdout);
-		} else {
-			(void) printf("\\x%02X", at[0]);
-			size = 1;
-		}
+	for (size_t at = 0; at < len;) {
+		const struct text_piece piece = text_piece_next(rules, bytes + at, len - at);
+
+		(void) fwrite(piece.str, 1, piece.len, stdout);
+		at += piece.used;
 	}
 }
 

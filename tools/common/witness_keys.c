@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/common/json.h"
 #include "tools/common/witness_keys.h"
 
 #define PREFIX		"runtime.votequorum.witness."
@@ -66,26 +64,20 @@ witness_keys_read(cmap_handle_t keys, struct witness_keys *ret_witness)
 	ids_get(keys, PREFIX "able", &w->able);
 }
 
-static void
-ids_json(const char *name, const struct witness_ids *ids)
-{
-	(void) printf(", \"%s\": [", name);
-	for (size_t i = 0; i < ids->count; i++)
-		(void) printf("%s%" PRIu32, i > 0 ? ", " : "", ids->id[i]);
-	(void) putchar(']');
-}
-
 void
-witness_keys_json(const struct witness_keys *witness)
+witness_keys_json(json_object *parent, const struct witness_keys *witness)
 {
+	json_object *object;
+
 	if (!witness->exists)
 		return;
-	json_field("  \"witness\": {", "path", witness->path);
-	json_field(", ", "state", witness->state);
-	json_field(", ", "reason", witness->reason);
-	ids_json("heirs", &witness->heirs);
-	ids_json("able", &witness->able);
-	(void) printf(", \"in_effect\": %s, \"has_vote\": %s, \"protects\": %s},\n",
-	    json_bool(witness->in_effect), json_bool(witness->has_vote),
-	    json_bool(witness->protects));
+	object = json_add_object(parent, "witness");
+	json_add_string(object, "path", witness->path);
+	json_add_string(object, "state", witness->state);
+	json_add_string(object, "reason", witness->reason);
+	json_add_ids(object, "heirs", witness->heirs.id, witness->heirs.count);
+	json_add_ids(object, "able", witness->able.id, witness->able.count);
+	json_add_bool(object, "in_effect", witness->in_effect);
+	json_add_bool(object, "has_vote", witness->has_vote);
+	json_add_bool(object, "protects", witness->protects);
 }

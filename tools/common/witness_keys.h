@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include <corosync/cmap.h>
+#include <corosync/util/json.h>
 
 #define WITNESS_IDS_MAX		128u
 
@@ -29,6 +30,6 @@ struct witness_keys {
 /* Copies the value of any string key, cut to `size`.  False: `text` is unchanged. */
 bool key_text_get(cmap_handle_t keys, const char *key, char *text, size_t size);
 void witness_keys_read(cmap_handle_t keys, struct witness_keys *ret_witness);
-/* Prints the member "witness" of a JSON object as a line with a comma, if there is a witness. */
-void witness_keys_json(const struct witness_keys *witness);
+/* Adds the member "witness" if there is a witness. */
+void witness_keys_json(json_object *parent, const struct witness_keys *witness);
 #endif

@@ -16,6 +16,7 @@
 #include <corosync/cfg.h>
 #include <corosync/cpg.h>
 
+#include <corosync/util/escape.h>
 #include "tools/common/library.h"
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
@@ -61,16 +62,15 @@ print_name(const struct cpg_name *name)
 	    CPG_MAX_NAME_LENGTH;
 
 	for (uint32_t i = 0; i < length; i++) {
-		unsigned char c = (unsigned char) name->value[i];
+		const char *at = &name->value[i];
+		const struct text_piece piece = delimiter_begins(at, length - i)
+		    ? text_piece_escaped((uint8_t) *at)
+		    : text_piece_next(TEXT_ASCII | TEXT_DOUBLE_BACKSLASHES, at, length - i);
 
 		if (options.raw)
-			putchar(c);
-		else if (c < ' ' || c >= 0x7f || delimiter_begins(&name->value[i], length - i))
-			printf("\\x%02X", c);
-		else if (c == '\\')
-			fputs("\\\\", stdout);
+			putchar(*at);
 		else
-			putchar(c);
+			fputs(piece.str, stdout);
 	}
 }
 

@@ -20,6 +20,7 @@
 #include "tools/fplay/fplay_explain.h"
 #include "tools/fplay/fplay_fence.h"
 #include "tools/fplay/fplay_find.h"
+#include "tools/fplay/fplay_json.h"
 #include "tools/fplay/fplay_merge.h"
 #include "tools/fplay/fplay_print.h"
 #include "tools/fplay/fplay_report.h"
@@ -59,6 +60,7 @@ struct replay {
 	uint64_t number, found;
 	char buffer[OUT_BYTES];
 	struct fplay_out out;
+	json_object *layouts;		/* for fplay_json_write() */
 };
 
 static void
@@ -368,11 +370,12 @@ event_print(struct replay *replay, const struct fplay_event *event)
 	if (!fplay_selected(&o->select, event))
 		return true;
 	replay->found++;
-	if (o->json)
-		fplay_json(&replay->out, event, replay->number);
-	else
-		fplay_line(&replay->out, event, replay->number, o->with_time
-		    || replay->merge.count > 1, replay->merge.count > 1);
+	if (o->json) {
+		fplay_json_write(stdout, replay->layouts, event, replay->number);
+		return ferror(stdout) == 0;
+	}
+	fplay_line(&replay->out, event, replay->number, o->with_time || replay->merge.count > 1,
+	    replay->merge.count > 1);
 	return (size_t) (replay->out.end - replay->out.at) > LINE_BYTES_MAX || flush(replay);
 }
 
@@ -489,12 +492,17 @@ static int
 replay_run(struct replay *replay)
 {
 	const struct options *o = replay->options;
+	static char json_buffer[OUT_BYTES];
 	bool ok;
 
 	replay->out = (struct fplay_out) { replay->buffer, replay->buffer + sizeof replay->buffer };
+	if (o->json)
+		(void) setvbuf(stdout, json_buffer, _IOFBF, sizeof json_buffer);
 	for (size_t i = 0; o->json && i < replay->merge.count; i++)
-		fplay_json_file(&replay->out, replay->merge.source[i].file);
+		json_print(fplay_json_file(replay->merge.source[i].file), JSON_COMPACT);
+	replay->layouts = json_new_object();
 	ok = replay_all(replay) && (!o->follow || follow(replay));
+	(void) json_object_put(replay->layouts);
 	for (size_t i = 0; i < replay->merge.count; i++) {
 		fplay_file_say(replay->merge.source[i].file, stderr);
 		if (!o->json && ok)

@@ -30,19 +30,20 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 			continue;
 		count++;
 		if (json) {
-			story_json(story, one, &out);
-		} else if (story_is_harmless(story, one)) {
+			json_print(story_json(story, one), JSON_COMPACT);
+			continue;
+		}
+		if (story_is_harmless(story, one)) {
 			story_pauses_add(story, one, one->cause == CAUSE_PAUSE ? &pauses : &stalls);
 			continue;
-		} else {
-			fplay_put_time(&out, (uint64_t) one->from);
-			out.at -= 3;	/* milliseconds are exact enough */
-			fplay_put_text(&out, "  ");
-			story_title(story, one, &out);
-			fplay_put_text(&out, "\n");
-			story_text(story, one, &out);
 		}
-		(void) printf("%.*s\n%s", (int) (out.at - buffer), buffer, json ? "" : "\n");
+		fplay_put_time(&out, (uint64_t) one->from);
+		out.at -= 3;	/* milliseconds are exact enough */
+		fplay_put_text(&out, "  ");
+		story_title(story, one, &out);
+		fplay_put_text(&out, "\n");
+		story_text(story, one, &out);
+		(void) printf("%.*s\n\n", (int) (out.at - buffer), buffer);
 		out.at = buffer;
 	}
 	if (count == 0 && !json)

@@ -9,7 +9,6 @@
 
 #include <corosync/util/units.h>
 #include "tools/fplay/fplay_print.h"
-#include "tools/common/text.h"
 
 struct field {			/* {name:kind} of a site's text */
 	const char *name, *kind;
@@ -57,46 +56,21 @@ put_padded(struct fplay_out *out, uint64_t value, unsigned int width)
 	fplay_put(out, digits, width);
 }
 
-/* Bytes at the beginning that need no escape in either form. */
-static size_t
-plain_len(const char *text, size_t len)
-{
-	size_t i = 0;
-
-	while (i < len && text[i] >= 0x20 && text[i] < 0x7f && text[i] != '"' && text[i] != '\\')
-		i++;
-	return i;
-}
-
-static void
-put_byte(struct fplay_out *out, const char *prefix, unsigned char byte)
-{
-	const char hex[] = { "0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15] };
-
-	fplay_put_text(out, prefix);
-	fplay_put(out, hex, sizeof hex);
-}
-
+/* JSON has its own escapes, so `json` copies the text unchanged. */
 static void
 put_escaped(struct fplay_out *out, const char *text, size_t len, bool json)
 {
-	while (len > 0) {
-		const unsigned char *at = (const unsigned char *) text;
-		size_t size = plain_len(text, len);
-		char one[JSON_CHARACTER_BYTES];
+	for (size_t at = 0; at < len;) {
+		const size_t plain_len = json ? len : text_plain_len(text + at, len - at);
+		struct text_piece piece;
 
-		if (size > 0) {
-			fplay_put(out, text, size);
-		} else if (json && (size = utf8_size(at, len)) > 0) {
-			fplay_put_text(out, json_character(at, size, one));
-		} else if ((size = text_letter(at, len)) > 0) {
-			fplay_put(out, text, size);
-		} else {	/* In JSON a byte must not look like the letter with its number. */
-			put_byte(out, json ? "\\\\x" : "\\x", at[0]);
-			size = 1;
-		}
-		text += size;
-		len -= size;
+		fplay_put(out, text + at, plain_len);
+		at += plain_len;
+		if (at == len)
+			return;
+		piece = text_piece_next(TEXT_LINE, text + at, len - at);
+		fplay_put(out, piece.str, piece.len);
+		at += piece.used;
 	}
 }
 
@@ -104,14 +78,6 @@ void
 fplay_put_plain(struct fplay_out *out, const char *text)
 {
 	put_escaped(out, text, strlen(text), false);
-}
-
-void
-fplay_put_string(struct fplay_out *out, const char *text, size_t len)
-{
-	fplay_put(out, "\"", 1);
-	put_escaped(out, text, len, true);
-	fplay_put(out, "\"", 1);
 }
 
 static void
@@ -173,24 +139,14 @@ is_string(const struct field *field)
 	return field->kind_len == 1 && field->kind[0] == 's';
 }
 
-enum form { FORM_LINE, FORM_JSON_TEXT, FORM_JSON_VALUE };
-
 static void
 put_value(struct fplay_out *out, const struct fplay_event *event, const struct field *field,
-    uint64_t value, enum form form)
+    uint64_t value, bool json)
 {
-	const bool json = form == FORM_JSON_VALUE;
 	const char *name;
 	size_t len;
 
-	if (is_string(field)) {
-		if (json)
-			fplay_put_string(out, event->text, event->text_len);
-		else
-			put_escaped(out, event->text, event->text_len, false);
-	} else if (field->kind_len == 1 && json) {
-		fplay_put_number(out, value, 10);
-	} else if (field->kind_len == 1 && field->kind[0] == 't') {
+	if (field->kind_len == 1 && field->kind[0] == 't') {
 		put_duration(out, value);
 	} else if (field->kind_len == 1) {
 		fplay_put_number(out, value, field->kind[0] == 'x' ? 16 : 10);
@@ -198,10 +154,8 @@ put_value(struct fplay_out *out, const struct fplay_event *event, const struct f
 		name = fplay_file_name(event->file, field->kind, field->kind_len, value, &len);
 		if (name == NULL)
 			fplay_put_number(out, value, 10);
-		else if (json)
-			fplay_put_string(out, name, len);
 		else
-			put_escaped(out, name, len, form == FORM_JSON_TEXT);
+			put_escaped(out, name, len, json);
 	}
 }
 
@@ -315,8 +269,7 @@ sentence(struct fplay_out *out, const struct fplay_event *event, bool json)
 		else if (is_string(&field))
 			put_escaped(out, event->text, event->text_len, json);
 		else if (used < CS_RECORD_VALUES)
-			put_value(out, event, &field, event->value[used++],
-			    json ? FORM_JSON_TEXT : FORM_LINE);
+			put_value(out, event, &field, event->value[used++], json);
 	} while (text < end);
 }
 
@@ -324,14 +277,6 @@ void
 fplay_text(struct fplay_out *out, const struct fplay_event *event)
 {
 	sentence(out, event, false);
-}
-
-void
-fplay_json_text(struct fplay_out *out, const struct fplay_event *event)
-{
-	fplay_put(out, "\"", 1);
-	sentence(out, event, true);
-	fplay_put(out, "\"", 1);
 }
 
 /* The local time of a second is computed once for all of its events. */
@@ -386,23 +331,20 @@ fplay_line(struct fplay_out *out, const struct fplay_event *event, uint64_t numb
 	fplay_put(out, "\n", 1);
 }
 
-static void
-put_key(struct fplay_out *out, const char *key)
+/* --- JSON ------------------------------------------------------------------------------------ */
+
+json_object *
+fplay_json_text(const struct fplay_event *event)
 {
-	fplay_put(out, ",\"", 2);
-	fplay_put_text(out, key);
-	fplay_put(out, "\":", 2);
+	char text[FPLAY_SENTENCE_BYTES];
+	struct fplay_out out = { text, text + sizeof text };
+
+	sentence(&out, event, true);
+	return json_new_message(text, (size_t) (out.at - text));
 }
 
 void
-fplay_put_named(struct fplay_out *out, const char *key, const char *text)
-{
-	put_key(out, key);
-	fplay_put_string(out, text, strlen(text));
-}
-
-static void
-put_seconds(struct fplay_out *out, uint64_t ns)
+fplay_put_seconds(struct fplay_out *out, uint64_t ns)
 {
 	fplay_put_number(out, ns / SEC_NS, 10);
 	fplay_put(out, ".", 1);
@@ -410,73 +352,98 @@ put_seconds(struct fplay_out *out, uint64_t ns)
 }
 
 static void
-put_values(struct fplay_out *out, const struct fplay_event *event)
+member_number(struct fplay_members *members, const char *key, enum fplay_type type, uint64_t number)
+{
+	members->member[members->count++] = (struct fplay_member) { .key = key,
+	    .key_len = strlen(key), .type = type, .number = number };
+}
+
+static void
+member_name(struct fplay_members *members, const char *key, const char *name)
+{
+	members->member[members->count++] = (struct fplay_member) { .key = key,
+	    .key_len = strlen(key), .type = FPLAY_TEXT, .text = name, .len = strlen(name) };
+}
+
+static struct fplay_member
+member_of_field(const struct fplay_event *event, const struct field *field, uint64_t value)
+{
+	struct fplay_member member = { .key = field->name, .key_len = field->name_len,
+	    .is_value = true, .number = value };
+
+	if (is_string(field)) {
+		member.text = event->text_len > 0 ? event->text : "";
+		member.len = event->text_len;
+	} else if (field->kind_len > 1) {
+		member.text = fplay_file_name(event->file, field->kind, field->kind_len, value,
+		    &member.len);
+	}
+	member.type = member.text != NULL ? FPLAY_TEXT : FPLAY_NUMBER;
+	return member;
+}
+
+static void
+members_of_fields(struct fplay_members *members, const struct fplay_event *event)
 {
 	const char *text = event->site->text;
-	const char *mark = "";
 	struct field field;
 	size_t used = 0;
 	uint64_t value;
 
-	fplay_put(out, "{", 1);
-	while (value_next(event, &text, &used, &field, &value)) {
-		fplay_put_text(out, mark);
-		fplay_put_string(out, field.name, field.name_len);
-		fplay_put(out, ":", 1);
-		put_value(out, event, &field, value, FORM_JSON_VALUE);
-		mark = ",";
-	}
-	fplay_put(out, "}", 1);
+	member_number(members, "values", FPLAY_VALUES, 0);
+	/* Only a damaged site has too many fields.  The last place is for the sentence. */
+	while (members->count < FPLAY_MEMBERS_MAX - 1
+	    && value_next(event, &text, &used, &field, &value))
+		members->member[members->count++] = member_of_field(event, &field, value);
 }
 
 void
-fplay_json(struct fplay_out *out, const struct fplay_event *event, uint64_t number)
+fplay_members(const struct fplay_event *event, uint64_t number, struct fplay_members *ret_members)
 {
-	fplay_put_text(out, "{\"record\":");
-	fplay_put_number(out, number, 10);
-	put_key(out, "node");
-	fplay_put_number(out, fplay_file_head(event->file)->node_id, 10);
-	put_key(out, "time");
-	put_seconds(out, event->wall_ns);
-	fplay_put_named(out, "event", event->site->name);
-	fplay_put_named(out, "subsystem", fplay_subsystem(event));
-	fplay_put_named(out, "level", fplay_level_name(fplay_level(event)));
-	fplay_put_named(out, "thread", event->thread);
-	if (event->node != 0) {
-		put_key(out, "peer");
-		fplay_put_number(out, event->node, 10);
-	}
-	if (event->site->kind != CS_RECORD_KIND_LOG) {
-		put_key(out, "values");
-		put_values(out, event);
-	}
-	put_key(out, "text");
-	fplay_json_text(out, event);
-	fplay_put(out, "}\n", 2);
+	struct fplay_members *members = ret_members;
+	struct fplay_out out = { members->sentence, members->sentence + FPLAY_SENTENCE_BYTES };
+
+	members->count = 0;
+	member_number(members, "record", FPLAY_NUMBER, number);
+	member_number(members, "node", FPLAY_NUMBER, fplay_file_head(event->file)->node_id);
+	member_number(members, "time", FPLAY_SECONDS, event->wall_ns);
+	member_name(members, "event", event->site->name);
+	member_name(members, "subsystem", fplay_subsystem(event));
+	member_name(members, "level", fplay_level_name(fplay_level(event)));
+	member_name(members, "thread", event->thread);
+	if (event->node != 0)
+		member_number(members, "peer", FPLAY_NUMBER, event->node);
+	if (event->site->kind != CS_RECORD_KIND_LOG)
+		members_of_fields(members, event);
+	sentence(&out, event, true);
+	members->member[members->count++] = (struct fplay_member) { .key = "text",
+	    .key_len = strlen("text"), .type = FPLAY_MESSAGE, .text = members->sentence,
+	    .len = (size_t) (out.at - members->sentence) };
 }
 
-void
-fplay_json_file(struct fplay_out *out, const struct fplay_file *file)
+static json_object *
+seconds_json(uint64_t ns)
+{
+	return json_new_decimal("%llu.%09llu", (unsigned long long) (ns / SEC_NS),
+	    (unsigned long long) (ns % SEC_NS));
+}
+
+json_object *
+fplay_json_file(const struct fplay_file *file)
 {
 	static const char *const ends[] = { "running", "stopped", "crashed" };
 	const struct cs_record_head *h = fplay_file_head(file);
-	const char *path = fplay_file_path(file);
+	json_object *object = json_new_object();
 
-	fplay_put_text(out, "{\"file\":");
-	fplay_put_string(out, path, strlen(path));
-	put_key(out, "node");
-	fplay_put_number(out, h->node_id, 10);
-	fplay_put_named(out, "host", h->host);
-	fplay_put_named(out, "instance", h->instance);
-	fplay_put_named(out, "release", h->release);
-	put_key(out, "pid");
-	fplay_put_number(out, h->pid, 10);
-	put_key(out, "start");
-	put_seconds(out, h->start_wall_ns);
-	put_key(out, "start_monotonic");
-	put_seconds(out, h->start_monotonic_ns);
-	fplay_put_named(out, "end", h->end < 3 ? ends[h->end] : "?");
-	put_key(out, "end_value");
-	fplay_put_number(out, h->end_value, 10);
-	fplay_put(out, "}\n", 2);
+	json_add_string(object, "file", fplay_file_path(file));
+	json_add_uint(object, "node", h->node_id);
+	json_add_string(object, "host", h->host);
+	json_add_string(object, "instance", h->instance);
+	json_add_string(object, "release", h->release);
+	json_add_uint(object, "pid", h->pid);
+	json_add(object, "start", seconds_json(h->start_wall_ns));
+	json_add(object, "start_monotonic", seconds_json(h->start_monotonic_ns));
+	json_add_string(object, "end", h->end < 3 ? ends[h->end] : "?");
+	json_add_uint(object, "end_value", h->end_value);
+	return object;
 }

@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <corosync/util/json.h>
 #include "tools/fplay/fplay_file.h"
 
 /* Text that is being made.  Text that does not fit is cut. */
@@ -16,16 +17,33 @@ struct fplay_out {
 	char *at, *end;
 };
 
+#define FPLAY_MEMBERS_MAX	32u
+#define FPLAY_SENTENCE_BYTES	32768u
+
+enum fplay_type { FPLAY_NUMBER, FPLAY_SECONDS, FPLAY_TEXT, FPLAY_MESSAGE, FPLAY_VALUES };
+
+/* The members that an event has in JSON. */
+struct fplay_members {
+	size_t count;
+	struct fplay_member {
+		const char *key, *text;
+		size_t key_len, len;
+		uint64_t number;	/* for FPLAY_SECONDS in nanoseconds */
+		enum fplay_type type;
+		bool is_value;		/* it is inside of the object FPLAY_VALUES */
+	} member[FPLAY_MEMBERS_MAX];
+	char sentence[FPLAY_SENTENCE_BYTES];
+};
+
 /* The sentence of the event for people.  Control characters in it are written as \x0A. */
 void fplay_text(struct fplay_out *out, const struct fplay_event *event);
-/* The same with quotation marks, as JSON wants it. */
-void fplay_json_text(struct fplay_out *out, const struct fplay_event *event);
+json_object *fplay_json_text(const struct fplay_event *event);
 /* One line with a newline.  `number`: of the event in the order of times. */
 void fplay_line(struct fplay_out *out, const struct fplay_event *event, uint64_t number,
     bool with_time, bool with_node);
-void fplay_json(struct fplay_out *out, const struct fplay_event *event, uint64_t number);
-/* One line of JSON about the file. */
-void fplay_json_file(struct fplay_out *out, const struct fplay_file *file);
+void fplay_members(const struct fplay_event *event, uint64_t number,
+    struct fplay_members *ret_members);
+json_object *fplay_json_file(const struct fplay_file *file);
 
 /* "error", "debug" and so on. */
 const char *fplay_level_name(unsigned int level);
@@ -44,8 +62,5 @@ void fplay_put_number(struct fplay_out *out, uint64_t value, unsigned int base);
 void fplay_put_plain(struct fplay_out *out, const char *text);
 /* The local date and time, with microseconds. */
 void fplay_put_time(struct fplay_out *out, uint64_t wall_ns);
-/* A string of JSON. */
-void fplay_put_string(struct fplay_out *out, const char *text, size_t len);
-/* A further member of an object of JSON, whose value is a string. */
-void fplay_put_named(struct fplay_out *out, const char *key, const char *text);
+void fplay_put_seconds(struct fplay_out *out, uint64_t ns);
 #endif

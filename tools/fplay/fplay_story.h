@@ -232,8 +232,7 @@ void story_pauses_text(const struct story *story, const struct story_pauses *pau
 /* The heading and the paragraph, without control characters. */
 void story_title(const struct story *story, const struct incident *one, struct fplay_out *out);
 void story_text(const struct story *story, const struct incident *one, struct fplay_out *out);
-/* One object of JSON. */
-void story_json(const struct story *story, const struct incident *one, struct fplay_out *out);
+json_object *story_json(const struct story *story, const struct incident *one);
 /* Lines about records that are missing, and about clocks that differ. */
 void story_remarks(const struct story *story, struct fplay_out *out);
 

@@ -22,7 +22,6 @@
 
 #define RECORD_BYTES_MAX	(FPLAY_TEXT_BYTES_MAX + 128u)
 #define PART_BYTES		(3u << 20)	/* a multiple of 3; browsers decode part by part */
-#define JSON_BYTES		32768u
 #define SITES_MAX		65536u
 
 /* What many records have in common.  Log lines differ in subsystem and level. */
@@ -194,183 +193,176 @@ record_put(struct timeline *t, const struct fplay_event *event)
 
 /* --- the description ------------------------------------------------------------------------- */
 
+/* The names of the numbers that the site's text shows: "ring_state":["IDLE", ... */
 static void
-json_write(struct timeline *t, const char *from, const char *to)
+names_add(json_object *kinds, const struct site *site)
 {
-	for (; from < to; from++)
-		if (*from == '<')
-			(void) fputs("\\u003c", t->to);
-		else if (*from != '\n')
-			(void) fputc(*from, t->to);
-}
-
-/* The names of the numbers that the site's text shows: "names":{"ring_state":["IDLE", ... */
-static void
-names_put(struct fplay_out *out, const struct site *site)
-{
-	const char *at = site->site->text, *mark = "", *name, *end;
+	const char *at = site->site->text, *name, *end;
 	size_t len;
 
-	fplay_put_text(out, ",\"names\":{");
 	while ((at = strchr(at, ':')) != NULL && (end = strchr(++at, '}')) != NULL) {
 		const size_t kind_len = (size_t) (end - at);
+		json_object *names;
 
 		name = fplay_file_name(site->file, at, kind_len, 0, &len);
 		if (kind_len < 2 || name == NULL)
 			continue;
-		fplay_put_text(out, mark);
-		fplay_put_string(out, at, kind_len);
-		fplay_put_text(out, ":[");
-		for (uint64_t i = 0; name != NULL; mark = ",") {
-			fplay_put_text(out, i > 0 ? "," : "");
-			fplay_put_string(out, name, len);
-			name = fplay_file_name(site->file, at, kind_len, ++i, &len);
+		names = json_add_named(kinds, at, kind_len, json_checked(json_object_new_array()));
+		for (uint64_t i = 1; name != NULL; i++) {
+			json_append(names, json_new_text(name, len));
+			name = fplay_file_name(site->file, at, kind_len, i, &len);
 		}
-		fplay_put_text(out, "]");
 	}
-	fplay_put_text(out, "}");
+}
+
+static json_object *
+site_json(const struct site *site)
+{
+	const bool is_log = site->site->kind == CS_RECORD_KIND_LOG;
+	json_object *object = json_new_object();
+
+	json_add_string(object, "event", site->site->name);
+	json_add_string(object, "subsystem", site->subsystem);
+	json_add_uint(object, "level", site->level);
+	json_add_string(object, "text", is_log ? "{line:s}" : site->site->text);
+	names_add(json_add_object(object, "names"), site);
+	return object;
+}
+
+/* The times of the page are in ns since the first record. */
+static void
+time_add(const struct timeline *t, json_object *object, const char *key, int64_t wall_ns)
+{
+	json_add_int(object, key, wall_ns - (int64_t) t->start_ns);
+}
+
+/* The losses of paths, without those that are only the result of an outage. */
+static void
+losses_add(const struct timeline *t, json_object *losses)
+{
+	const struct story *s = t->story;
+
+	for (size_t i = 0; i < s->fact_count; i++) {
+		const struct fact *f = &s->fact[i];
+		json_object *loss;
+
+		if (f->kind != FACT_LOSSY || f->incident == NULL || f->peer == STORY_NOBODY)
+			continue;
+		loss = json_append(losses, json_new_object());
+		json_add_int(loss, "file", f->life - s->life);
+		json_add_uint(loss, "node", s->node[f->peer].id);
+		json_add_uint(loss, "link", f->link);
+		time_add(t, loss, "from", later(f->from, f->life->from));
+		time_add(t, loss, "to", f->open ? s->end : earlier(f->to, f->life->end));
+	}
+}
+
+/* What the lanes show of the incidents. */
+static void
+spans_add(const struct timeline *t, json_object *spans)
+{
+	static const char *const kinds[FACT_SLOW + 1] = { [FACT_STALL] = "stall",
+	    [FACT_PAUSE] = "pause", [FACT_NO_QUORUM] = "inquorate" };
+	const struct story *s = t->story;
+
+	for (size_t i = 0; i < s->fact_count + s->life_count; i++) {
+		const struct fact *f = i < s->fact_count ? &s->fact[i]
+		    : &s->life[i - s->fact_count].hang;
+		/* Delivery goes on while the token bypasses a member. */
+		const int64_t spared = f->kind == FACT_STALL ? f->change->spared : 0;
+		json_object *span;
+
+		if (kinds[f->kind] == NULL)
+			continue;
+		if (spared > 0 && f->to - f->from - spared < MS)
+			continue;
+		span = json_append(spans, json_new_object());
+		json_add_string(span, "kind", kinds[f->kind]);
+		json_add_int(span, "file", f->life - s->life);
+		time_add(t, span, "from", f->from + spared);
+		time_add(t, span, "to", f->open ? s->end : f->to);
+	}
 }
 
 static void
-site_write(struct timeline *t, const struct site *site)
+incidents_add(const struct timeline *t, json_object *incidents)
 {
-	const bool is_log = site->site->kind == CS_RECORD_KIND_LOG;
-	char buffer[JSON_BYTES];
-	struct fplay_out out = { buffer, buffer + sizeof buffer };
+	for (const struct incident *one = t->story->incidents; one != NULL; one = one->next) {
+		json_object *incident;
 
-	fplay_put_text(&out, site == t->first ? "{\"event\":" : ",{\"event\":");
-	fplay_put_string(&out, site->site->name, strlen(site->site->name));
-	fplay_put_named(&out, "subsystem", site->subsystem);
-	fplay_put_text(&out, ",\"level\":");
-	fplay_put_number(&out, site->level, 10);
-	fplay_put_named(&out, "text", is_log ? "{line:s}" : site->site->text);
-	names_put(&out, site);
-	fplay_put_text(&out, "}");
-	json_write(t, buffer, out.at);
+		if (!fplay_incident_selected(t->story, t->select, one))
+			continue;
+		incident = json_append(incidents, story_json(t->story, one));
+		time_add(t, incident, "from", one->from);
+		time_add(t, incident, "to", later(later(one->to, one->settled_at), one->back_at));
+		time_add(t, incident, "settled", one->settled_at != 0 ? one->settled_at : one->to);
+	}
 }
 
 /* What the main thread of a dead daemon was doing. */
 static void
-doing_put(struct fplay_out *out, const struct fplay_file *file)
+doing_add(json_object *object, const struct fplay_file *file)
 {
 	struct fplay_event event;
 
 	if (fplay_file_head(file)->end == CS_RECORD_STOPPED || fplay_is_alive(file)
 	    || !fplay_file_doing(file, 0, &event) || event.site == NULL)
 		return;
-	fplay_put_text(out, ",\"doing\":");
-	fplay_json_text(out, &event);
-}
-
-/* The losses of paths, without those that are only the result of an outage. */
-static void
-losses_write(struct timeline *t)
-{
-	const struct story *s = t->story;
-	const int64_t start = (int64_t) t->start_ns;
-	const char *mark = "";
-
-	(void) fputs("],\"losses\":[", t->to);
-	for (size_t i = 0; i < s->fact_count; i++) {
-		const struct fact *f = &s->fact[i];
-
-		if (f->kind != FACT_LOSSY || f->incident == NULL || f->peer == STORY_NOBODY)
-			continue;
-		(void) fprintf(t->to, "%s{\"file\":%td,\"node\":%u,\"link\":%u,\"from\":%lld,"
-		    "\"to\":%lld}", mark, f->life - s->life, s->node[f->peer].id, f->link,
-		    (long long) (later(f->from, f->life->from) - start),
-		    (long long) ((f->open ? s->end : earlier(f->to, f->life->end)) - start));
-		mark = ",";
-	}
-}
-
-/* The incidents, and what the lanes show of them.  Times are in ns since the first record. */
-static void
-story_write(struct timeline *t)
-{
-	static const char *const kinds[FACT_SLOW + 1] = { [FACT_STALL] = "stall",
-	    [FACT_PAUSE] = "pause", [FACT_NO_QUORUM] = "inquorate" };
-	static char buffer[8 * STORY_TEXT_BYTES];
-	const struct story *s = t->story;
-	const int64_t start = (int64_t) t->start_ns;
-	struct fplay_out out = { buffer, buffer + sizeof buffer };
-	const char *mark = "";
-
-	(void) fputs("],\"spans\":[", t->to);
-	for (size_t i = 0; i < s->fact_count + s->life_count; i++) {
-		const struct fact *f = i < s->fact_count ? &s->fact[i]
-		    : &s->life[i - s->fact_count].hang;
-		/* Delivery goes on while the token bypasses a member. */
-		const int64_t spared = f->kind == FACT_STALL ? f->change->spared : 0;
-
-		if (kinds[f->kind] == NULL)
-			continue;
-		if (spared > 0 && f->to - f->from - spared < MS)
-			continue;
-		(void) fprintf(t->to, "%s{\"kind\":\"%s\",\"file\":%td,\"from\":%lld,\"to\":%lld}",
-		    mark, kinds[f->kind], f->life - s->life, (long long) (f->from + spared - start),
-		    (long long) ((f->open ? s->end : f->to) - start));
-		mark = ",";
-	}
-	mark = "";
-	(void) fputs("],\"incidents\":[", t->to);
-	for (const struct incident *one = s->incidents; one != NULL; one = one->next) {
-		if (!fplay_incident_selected(s, t->select, one))
-			continue;
-		out.at = buffer;
-		story_json(s, one, &out);
-		(void) fputs(mark, t->to);
-		json_write(t, buffer, out.at - 1);
-		(void) fprintf(t->to, ",\"from\":%lld,\"to\":%lld,\"settled\":%lld}",
-		    (long long) (one->from - start),
-		    (long long) (later(later(one->to, one->settled_at), one->back_at) - start),
-		    (long long) ((one->settled_at != 0 ? one->settled_at : one->to) - start));
-		mark = ",";
-	}
+	json_add(object, "doing", fplay_json_text(&event));
 }
 
 static void
-downtime_write(struct timeline *t, const struct life *life)
+downtime_add(const struct timeline *t, json_object *object, const struct life *life)
 {
 	static const char *const causes[] = { [CAUSE_STOP] = "stop", [CAUSE_CRASH] = "crash",
 	    [CAUSE_SILENCE] = "silence", [CAUSE_GAP] = "gap" };
-	const int64_t start = (int64_t) t->start_ns;
 	struct story_downtime down;
+	json_object *downtime;
 
 	if (!story_downtime(t->story, life, &down))
 		return;
-	(void) fprintf(t->to, ",\"downtime\":{\"cause\":\"%s\",\"fenced\":%d,\"skipsRuns\":%d,"
-	    "\"from\":%lld,\"to\":%lld}", causes[down.cause], down.fenced, life->skips,
-	    (long long) (down.from - start), (long long) (down.to - start));
+	downtime = json_add_object(object, "downtime");
+	json_add_string(downtime, "cause", causes[down.cause]);
+	json_add_int(downtime, "fenced", down.fenced);
+	json_add_int(downtime, "skipsRuns", life->skips);
+	time_add(t, downtime, "from", down.from);
+	time_add(t, downtime, "to", down.to);
 }
 
 static void
-description_write(struct timeline *t)
+files_add(const struct timeline *t, json_object *files)
 {
-	(void) fprintf(t->to, "<script type=\"application/json\" id=\"meta\">{\"count\":%llu,"
-	    "\"start\":\"%llu\",\"files\":[", (unsigned long long) t->count,
-	    (unsigned long long) t->start_ns);
 	for (size_t i = 0; i < t->merge->count; i++) {
 		const struct fplay_file *file = t->merge->source[i].file;
 		const struct life *life = &t->story->life[i];
-		char buffer[JSON_BYTES];
-		struct fplay_out out = { buffer, buffer + sizeof buffer };
+		json_object *object = json_append(files, fplay_json_file(file));
 
-		(void) fputs(i > 0 ? "," : "", t->to);
-		fplay_json_file(&out, file);
-		out.at -= 2;			/* without "}\n" */
-		doing_put(&out, file);
-		fplay_put_named(&out, "name", story_name(t->story, life->node, life->to));
-		json_write(t, buffer, out.at);
-		downtime_write(t, life);
-		(void) fputc('}', t->to);
+		doing_add(object, file);
+		json_add_string(object, "name", story_name(t->story, life->node, life->to));
+		downtime_add(t, object, life);
 	}
-	losses_write(t);
-	story_write(t);
-	(void) fputs("],\"sites\":[", t->to);
+}
+
+static void
+description_write(const struct timeline *t)
+{
+	json_object *object = json_new_object(), *sites;
+	char start[24];	/* too exact for a number of JavaScript */
+
+	(void) snprintf(start, sizeof start, "%llu", (unsigned long long) t->start_ns);
+	json_add_uint(object, "count", t->count);
+	json_add_string(object, "start", start);
+	files_add(t, json_add_array(object, "files"));
+	losses_add(t, json_add_array(object, "losses"));
+	spans_add(t, json_add_array(object, "spans"));
+	incidents_add(t, json_add_array(object, "incidents"));
+	sites = json_add_array(object, "sites");
 	for (const struct site *site = t->first; site != NULL; site = site->next)
-		site_write(t, site);
-	(void) fputs("]}</script>\n", t->to);
+		json_append(sites, site_json(site));
+	(void) fputs("<script type=\"application/json\" id=\"meta\">", t->to);
+	json_write(t->to, object, JSON_IN_HTML);
+	(void) fputs("</script>\n", t->to);
+	(void) json_object_put(object);
 }
 
 static int

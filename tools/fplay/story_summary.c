@@ -147,8 +147,8 @@ is_minor(const struct story *story, const struct incident *one)
 	    || story_is_harmless(story, one);
 }
 
-void
-story_json(const struct story *story, const struct incident *one, struct fplay_out *out)
+json_object *
+story_json(const struct story *story, const struct incident *one)
 {
 	char buffer[STORY_TEXT_BYTES];
 	struct fplay_out text = { buffer, buffer + sizeof buffer };
@@ -156,34 +156,29 @@ story_json(const struct story *story, const struct incident *one, struct fplay_o
 	const int64_t to = !ended ? one->to : one->back_at != 0 ? one->back_at
 	    : one->gap_at != 0 ? one->gap_at : story->end;
 	const uint32_t found = reasons_find(story, one);
-	const char *mark = "";
+	json_object *object = json_new_object(), *nodes;
 
-	(void) snprintf(buffer, sizeof buffer, "{\"cause\":\"%s\",\"time\":%lld.%09lld,"
-	    "\"duration\":%.6f,\"ended\":%s,\"delivery_stopped\":%.6f,\"nodes\":[",
-	    story_cause_name(one), (long long) (one->from / (1000 * MS)),
-	    llabs(one->from % (1000 * MS)), (double) (to - one->from) / 1e9,
-	    one->open || one->cut_short || (ended && one->back_at == 0) ? "false" : "true",
-	    (double) story_stopped(story, one) / 1e9);
-	fplay_put_text(out, buffer);
-	NODES_EACH(node, &one->nodes) {
-		fplay_put_text(out, mark);
-		fplay_put_number(out, story->node[node].id, 10);
-		mark = ",";
-	}
-	fplay_put_text(out, "],\"title\":");
+	json_add_string(object, "cause", story_cause_name(one));
+	json_add(object, "time", json_new_decimal("%lld.%09lld",
+	    (long long) (one->from / (1000 * MS)), llabs(one->from % (1000 * MS))));
+	json_add(object, "duration", json_new_decimal("%.6f", (double) (to - one->from) / 1e9));
+	json_add_bool(object, "ended",
+	    !one->open && !one->cut_short && (!ended || one->back_at != 0));
+	json_add(object, "delivery_stopped",
+	    json_new_decimal("%.6f", (double) story_stopped(story, one) / 1e9));
+	nodes = json_add_array(object, "nodes");
+	NODES_EACH(node, &one->nodes)
+		json_append(nodes, json_new_uint(story->node[node].id));
 	story_title(story, one, &text);
-	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
-	fplay_put_text(out, ",\"text\":");
+	json_add(object, "title", json_new_message(buffer, (size_t) (text.at - buffer)));
 	text.at = buffer;
 	story_text(story, one, &text);
-	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
-	if (one->cause == CAUSE_PAUSE || found != 0) {
-		fplay_put_text(out, ",\"reason\":\"");
-		fplay_put_text(out, __builtin_popcount(found) > 1 ? "several"
+	json_add(object, "text", json_new_message(buffer, (size_t) (text.at - buffer)));
+	if (one->cause == CAUSE_PAUSE || found != 0)
+		json_add_string(object, "reason", __builtin_popcount(found) > 1 ? "several"
 		    : reasons[found == 0 ? 0 : __builtin_ctz(found)].name);
-		fplay_put_text(out, "\"");
-	}
-	fplay_put_text(out, is_minor(story, one) ? ",\"minor\":true}" : ",\"minor\":false}");
+	json_add_bool(object, "minor", is_minor(story, one));
+	return object;
 }
 
 void

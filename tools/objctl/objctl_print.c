@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include <corosync/cmap.h>
-#include "tools/common/json.h"
 #include "tools/common/text.h"
+#include "tools/common/value.h"
 #include "tools/objctl/objctl.h"
 
 /* The keys of a connection in the order of the 1.x generation, since scripts may rely on it.  Other
@@ -74,8 +74,10 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 {
 	const unsigned char *bytes = data;
 
-	if (number_print(cmap_type(type), data, len, /* json= */ false))
+	if (value_is_number(cmap_type(type), len)) {
+		number_print(cmap_type(type), data, len);
 		return;
+	}
 	if (type == CONFDB_VALUETYPE_ANY && !binary && !is_text(bytes, len)) {
 		(void) fputs(BINARY_SHOWN, stdout);
 		return;
@@ -84,27 +86,25 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 }
 
 /* An array, as several keys may have one name.  Bytes that are no text are "hex", not "value". */
-static void
-json_print(const struct entries *entries)
+static json_object *
+entries_json(const struct entries *entries)
 {
-	(void) putchar('[');
+	json_object *array = json_checked(json_object_new_array());
+
 	for (size_t i = 0; i < entries->count; i++) {
 		const struct entry *entry = &entries->entry[i];
+		const uint32_t type = cmap_type(entry->type);
+		json_object *object = json_append(array, json_new_object());
 
-		(void) printf("%s\n  {\"key\": ", i > 0 ? "," : "");
-		json_text(entry->name, strlen(entry->name));
-		if (entry->type == CONFDB_VALUETYPE_ANY && !is_text(entry->data, entry->len)) {
-			(void) printf(", \"hex\": ");
-			json_bytes(entry->data, entry->len);
-		} else {
-			(void) printf(", \"value\": ");
-			if (!number_print(cmap_type(entry->type), entry->data, entry->len,
-			    /* json= */ true))
-				json_text(entry->data, entry->len);
-		}
-		(void) putchar('}');
+		json_add_string(object, "key", entry->name);
+		if (entry->type == CONFDB_VALUETYPE_ANY && !is_text(entry->data, entry->len))
+			json_add(object, "hex", bytes_json(entry->data, entry->len));
+		else if (value_is_number(type, entry->len))
+			json_add(object, "value", number_json(type, entry->data, entry->len));
+		else
+			json_add(object, "value", json_new_text(entry->data, entry->len));
 	}
-	(void) printf("%s]\n", entries->count > 0 ? "\n" : "");
+	return array;
 }
 
 /* --- the tree --- */
@@ -127,7 +127,7 @@ entries_print(const struct entries *entries, const char *path, bool binary, bool
 
 	connections_sort(entries);
 	if (json) {
-		json_print(entries);
+		json_print(entries_json(entries), JSON_INDENTED);
 		return;
 	}
 	for (size_t i = 0; i < entries->count; i++) {

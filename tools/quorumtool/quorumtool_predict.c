@@ -3,10 +3,10 @@
  *
  * corosync-quorumtool --predict.  The request is not part of libvotequorum's interface.
  */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <corosync/util/json.h>
 
 #include <corosync/ipc/ring.h>
 
@@ -59,18 +59,18 @@ answer_print(const struct vq_wire_prediction *answer, bool is_present)
 {
 	static const char *const words[] = { [VQ_VERDICT_NO] = "no", [VQ_VERDICT_YES] = "yes",
 	    [VQ_VERDICT_DEVICE] = "device", [VQ_VERDICT_WITNESS] = "witness" };
+	json_object *object = json_new_object();
 
-	(void) printf("{\"quorum\": \"%s\", \"votes\": %" PRIu32 ", \"needed\": %" PRIu32,
-	    words[answer->verdict <= VQ_VERDICT_WITNESS ? answer->verdict : VQ_VERDICT_NO],
-	    answer->votes, answer->needed);
+	json_add_string(object, "quorum",
+	    words[answer->verdict <= VQ_VERDICT_WITNESS ? answer->verdict : VQ_VERDICT_NO]);
+	json_add_uint(object, "votes", answer->votes);
+	json_add_uint(object, "needed", answer->needed);
 	if (is_present) {
-		(void) printf(", \"failures_borne\": %" PRIu32 ", \"vital\": [",
-		    answer->failures_borne);
-		for (size_t i = 0; i < answer->vital_count && i < VQ_NODES_MAX; i++)
-			(void) printf("%s%" PRIu32, i > 0 ? ", " : "", answer->vital[i]);
-		(void) putchar(']');
+		json_add_uint(object, "failures_borne", answer->failures_borne);
+		json_add_ids(object, "vital", answer->vital,
+		    answer->vital_count < VQ_NODES_MAX ? answer->vital_count : VQ_NODES_MAX);
 	}
-	(void) puts("}");
+	json_print(object, JSON_LINE);
 }
 
 int

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "tools/common/json.h"
+#include <corosync/util/json.h>
 #include "tools/common/text.h"
 #include "tools/quorumtool/quorumtool.h"
 
@@ -174,71 +174,72 @@ text_print(const struct status *status, const struct look *look)
 
 /* --- JSON --- */
 
-static void
-json_device(uint32_t flags)
+static json_object *
+device_json(uint32_t flags)
 {
-	(void) printf(", \"device\": {\"alive\": %s, \"votes\": %s, \"master_wins\": %s}",
-	    json_bool((flags & VOTEQUORUM_INFO_QDEVICE_ALIVE) != 0),
-	    json_bool((flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0),
-	    json_bool((flags & VOTEQUORUM_INFO_QDEVICE_MASTER_WINS) != 0));
+	json_object *device = json_new_object();
+
+	json_add_bool(device, "alive", (flags & VOTEQUORUM_INFO_QDEVICE_ALIVE) != 0);
+	json_add_bool(device, "votes", (flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0);
+	json_add_bool(device, "master_wins", (flags & VOTEQUORUM_INFO_QDEVICE_MASTER_WINS) != 0);
+	return device;
+}
+
+static json_object *
+member_json(const struct status *status, const struct member *member)
+{
+	json_object *object = json_new_object();
+
+	json_add_uint(object, "nodeid", member->id);
+	json_add_string(object, "name", member->name);
+	json_add_bool(object, "local", member->id == status->own_id);
+	if (status->has_votes)
+		json_add_uint(object, "votes", member->votes);
+	if (has_device(member->flags))
+		json_add(object, "device", device_json(member->flags));
+	return object;
 }
 
 static void
-json_members(const struct status *status)
+votes_add(json_object *object, const struct votequorum_info *votes)
 {
-	(void) printf("  \"members\": [");
-	for (size_t i = 0; i < status->count; i++) {
-		const struct member *member = &status->member[i];
+	json_object *flags, *device;
 
-		(void) printf("%s\n    {\"nodeid\": %" PRIu32 ", ", i > 0 ? "," : "", member->id);
-		json_field("", "name", member->name);
-		(void) printf(", \"local\": %s", json_bool(member->id == status->own_id));
-		if (status->has_votes)
-			(void) printf(", \"votes\": %" PRIu32, member->votes);
-		if (has_device(member->flags))
-			json_device(member->flags);
-		(void) putchar('}');
-	}
-	(void) printf("\n  ]\n");
-}
-
-static void
-json_votes(const struct votequorum_info *votes)
-{
-	const char *separator = "";
-
-	(void) printf("  \"expected_votes\": %u,\n  \"highest_expected\": %u,\n"
-	    "  \"total_votes\": %u,\n  \"quorum\": %u,\n  \"flags\": [", votes->node_expected_votes,
-	    votes->highest_expected, votes->total_votes, votes->quorum);
+	json_add_uint(object, "expected_votes", votes->node_expected_votes);
+	json_add_uint(object, "highest_expected", votes->highest_expected);
+	json_add_uint(object, "total_votes", votes->total_votes);
+	json_add_uint(object, "quorum", votes->quorum);
+	flags = json_add_array(object, "flags");
 	for (size_t i = 0; i < sizeof flag_words / sizeof flag_words[0]; i++) {
-		if ((votes->flags & flag_words[i].flag) == 0)
-			continue;
-		(void) printf("%s\"%s\"", separator, flag_words[i].word);
-		separator = ", ";
+		if ((votes->flags & flag_words[i].flag) != 0)
+			json_append(flags, json_new_string(flag_words[i].word));
 	}
-	(void) printf("],\n");
 	if (!has_device(votes->flags))
 		return;
-	json_field("  \"device\": {", "name", votes->qdevice_name);
-	(void) printf(", \"configured_votes\": %u},\n", votes->qdevice_votes);
+	device = json_add_object(object, "device");
+	json_add_string(device, "name", votes->qdevice_name);
+	json_add_uint(device, "configured_votes", votes->qdevice_votes);
 }
 
-static void
-json_print(const struct status *status)
+static json_object *
+status_json(const struct status *status)
 {
-	(void) printf("{\n  ");
-	if (status->provider[0] != '\0')
-		json_field("", "provider", status->provider);
-	else
-		(void) printf("\"provider\": null");
-	(void) printf(",\n  \"nodeid\": %" PRIu32 ",\n  \"ring\": {\"nodeid\": %" PRIu32
-	    ", \"seq\": %" PRIu64 "},\n  \"quorate\": %s,\n", status->own_id, status->ring.nodeid,
-	    status->ring.seq, json_bool(status->quorate));
+	json_object *object = json_new_object(), *ring, *members;
+
+	json_add(object, "provider",
+	    status->provider[0] != '\0' ? json_new_string(status->provider) : NULL);
+	json_add_uint(object, "nodeid", status->own_id);
+	ring = json_add_object(object, "ring");
+	json_add_uint(ring, "nodeid", status->ring.nodeid);
+	json_add_uint(ring, "seq", status->ring.seq);
+	json_add_bool(object, "quorate", status->quorate);
 	if (status->has_votes)
-		json_votes(&status->votes);
-	witness_keys_json(&status->witness);
-	json_members(status);
-	(void) printf("}\n");
+		votes_add(object, &status->votes);
+	witness_keys_json(object, &status->witness);
+	members = json_add_array(object, "members");
+	for (size_t i = 0; i < status->count; i++)
+		json_append(members, member_json(status, &status->member[i]));
+	return object;
 }
 
 void
@@ -249,7 +250,7 @@ status_print(struct status *status, const struct look *look, bool members_only)
 	else if (look->order == ORDER_ID)
 		qsort(status->member, status->count, sizeof status->member[0], compare_ids);
 	if (look->json)
-		json_print(status);
+		json_print(status_json(status), JSON_INDENTED);
 	else if (members_only)
 		members_print(status, look);
 	else

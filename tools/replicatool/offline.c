@@ -14,7 +14,6 @@
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
 
-#define NUMBER_BYTES	sizeof "18446744073709551615"
 
 struct finding {
 	const char *file;
@@ -249,10 +248,9 @@ path_is_store(const char *path)
 static void
 command_show(const struct finding *finding, uint64_t position, struct entry *entry)
 {
-	char node[NUMBER_BYTES];
+	const uint32_t node = (uint32_t) finding->store.nodeid;
 
-	(void) snprintf(node, sizeof node, "%" PRIu64, finding->store.nodeid);
-	failure_show(position, node, (struct iovec) { entry->data, (size_t) entry->head.len });
+	failure_show(position, &node, 1, (struct iovec) { entry->data, (size_t) entry->head.len });
 }
 
 void

@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 #include <corosync/ipc/replica_note.h>
+#include <corosync/util/json.h>
 #include "tools/common/patience.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
 
 #define PROC_PATH_BYTES	sizeof "/proc/4294967295"
-#define NODES_BYTES	(MEMBERS_MAX * sizeof ", 4294967295")
 
 const struct member *
 group_require(struct group *group)
@@ -318,22 +318,35 @@ failure_require(struct group *group)
 	return failure_find(group);
 }
 
+static json_object *
+failure_json(uint64_t position, const uint32_t *nodes, size_t count, struct iovec command)
+{
+	json_object *object = json_new_object();
+
+	json_add_uint(object, "position", position);
+	json_add_uint(object, "bytes", command.iov_len);
+	json_add_ids(object, "nodes", nodes, count);
+	json_add(object, "command", json_new_text(command.iov_base, command.iov_len));
+	return object;
+}
+
 void
-failure_show(uint64_t position, const char *nodes, struct iovec command)
+failure_show(uint64_t position, const uint32_t *nodes, size_t count, struct iovec command)
 {
 	if (options.raw) {
 		(void) fwrite(command.iov_base, 1, command.iov_len, stdout);
 		return;
 	}
-	printf(options.json
-	    ? "{\"position\": %" PRIu64 ", \"bytes\": %zu, \"nodes\": [%s], \"command\": "
-	    : "Position: %" PRIu64 "\nBytes:    %zu\nNodes:    %s\nCommand:  ", position,
-	    command.iov_len, nodes);
-	if (options.json)
-		json_text(command.iov_base, command.iov_len);
-	else
-		text_write(command.iov_base, command.iov_len, /* ascii= */ false);
-	puts(options.json ? "}" : "");
+	if (options.json) {
+		json_print(failure_json(position, nodes, count, command), JSON_LINE);
+		return;
+	}
+	printf("Position: %" PRIu64 "\nBytes:    %zu\nNodes:    ", position, command.iov_len);
+	for (size_t i = 0; i < count; i++)
+		printf("%s%" PRIu32, i > 0 ? ", " : "", nodes[i]);
+	fputs("\nCommand:  ", stdout);
+	text_write(command.iov_base, command.iov_len, /* ascii= */ false);
+	putchar('\n');
 }
 
 void
@@ -343,16 +356,15 @@ failed_run(struct group *group, const char *unused)
 	const uint64_t position = first->says[REPORT_FAILED];
 	struct operator_head head = { .type = OPERATOR_FAILED, .position = position };
 	struct iovec data = { 0 };
-	char nodes[NODES_BYTES] = "";
-	size_t len = 0;
+	uint32_t nodes[MEMBERS_MAX];
+	size_t count = 0;
 
 	(void) unused;
 	order_require(first, channel_ask(first, &head, &data));
 	MEMBERS_FOREACH(member, group)
 		if (member->says[REPORT_FAILED] == position)
-			len += (size_t) snprintf(nodes + len, sizeof nodes - len, "%s%" PRIu32,
-			    len > 0 ? ", " : "", member->nodeid);
-	failure_show(position, nodes, data);
+			nodes[count++] = member->nodeid;
+	failure_show(position, nodes, count, data);
 }
 
 static bool

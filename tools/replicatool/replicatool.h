@@ -128,7 +128,7 @@ void wait_run(struct group *group, const char *unused);
 void forget_run(struct group *group, const char *unused);
 void restart_run(struct group *group, const char *unused);
 /* `nodes` is a list with commas. */
-void failure_show(uint64_t position, const char *nodes, struct iovec command);
+void failure_show(uint64_t position, const uint32_t *nodes, size_t count, struct iovec command);
 void failed_run(struct group *group, const char *unused);
 void skip_run(struct group *group, const char *position_text);
 

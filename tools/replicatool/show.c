@@ -3,6 +3,7 @@
  *
  * The command status, for people, as JSON, and in the text format of Prometheus.
  */
+#include <corosync/util/json.h>
 #include "lib/replica/core/parts.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
@@ -136,21 +137,29 @@ state_name(const struct member *member)
 	return member->id != 0 && state <= REPLICA_STOPPED ? names[state] : "UNKNOWN";
 }
 
-/* Prints the nodes that should have a replica and have none, the first one behind `before`. */
-static void
-missing_print(const struct group *group, const char *before)
+/* Whether the node of this voter has no replica.  Only its first voter says so. */
+static bool
+voter_is_missing(const struct group *group, size_t index)
 {
-	for (size_t i = 0; i < group->voter_count; i++) {
-		bool skip = false;
+	bool is_known = false;
 
-		MEMBERS_FOREACH(member, group)
-			skip |= member->nodeid == group->voter[i];
-		for (size_t k = 0; k < i; k++)
-			skip |= group->voter[k] == group->voter[i];
-		if (!skip) {
-			printf("%s%" PRIu64, before, group->voter[i]);
-			before = ", ";
-		}
+	MEMBERS_FOREACH(member, group)
+		is_known |= member->nodeid == group->voter[index];
+	for (size_t k = 0; k < index; k++)
+		is_known |= group->voter[k] == group->voter[index];
+	return !is_known;
+}
+
+static void
+missing_print(const struct group *group)
+{
+	const char *before = "\n  Missing nodes: ";
+
+	for (size_t i = 0; i < group->voter_count; i++) {
+		if (!voter_is_missing(group, i))
+			continue;
+		printf("%s%" PRIu64, before, group->voter[i]);
+		before = ", ";
 	}
 }
 
@@ -206,7 +215,7 @@ group_show(const struct group *group)
 	if (summary.origin != 0)
 		printf(", %s, history %016" PRIx64, value[DURABLE] ? "durable" : "not durable",
 		    summary.origin);
-	missing_print(group, "\n  Missing nodes: ");
+	missing_print(group);
 	if (value[LOST] != 0)
 		printf("\n  An earlier state is LOST%s.",
 		    summary.origin != 0 ? ", and this one began empty" : "");
@@ -222,35 +231,60 @@ group_show(const struct group *group)
 }
 
 static void
-fields_json(const struct field *fields, const uint64_t *values, size_t count)
+fields_add(json_object *object, const struct field *fields, const uint64_t *values, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		if (fields[i].is_flag)
-			printf(", \"%s\": %s", fields[i].name, json_bool(values[i] != 0));
+			json_add_bool(object, fields[i].name, values[i] != 0);
 		else if (fields[i].name != NULL)
-			printf(", \"%s\": %" PRIu64, fields[i].name, values[i]);
+			json_add_uint(object, fields[i].name, values[i]);
 }
 
-static void
+static json_object *
+member_json(const struct member *member)
+{
+	json_object *object = json_new_object();
+
+	json_add_uint(object, "node", member->nodeid);
+	json_add_uint(object, "pid", member->pid);
+	json_add_string(object, "state", state_name(member));
+	json_add_string(object, "reason", member->reason);
+	fields_add(object, member_fields, member->says, member->id != 0 ? REPORT_WORDS : 0);
+	return object;
+}
+
+static json_object *
 group_json(const struct group *group)
 {
 	const struct summary summary = summary_make(group);
+	json_object *object = json_new_object(), *missing, *replicas;
+	char history[24];
 
-	json_field("{", "name", group->name);
-	fields_json(group_fields, summary.value, GROUP_FIELDS);
-	printf(", \"history\": \"%016" PRIx64 "\", \"missing\": [", summary.origin);
-	missing_print(group, "");
-	fputs("], \"replicas\": [", stdout);
-	MEMBERS_FOREACH(member, group) {
-		printf("%s{\"node\": %" PRIu32 ", \"pid\": %" PRIu32,
-		    member > group->member ? ", " : "", member->nodeid, member->pid);
-		json_field(", ", "state", state_name(member));
-		json_field(", ", "reason", member->reason);
-		fields_json(member_fields, member->says, member->id != 0 ? REPORT_WORDS : 0);
-		putchar('}');
-	}
-	printf("], \"majority\": %" PRIu32 ", \"by_nodes\": %s, \"survives\": %" PRIu32 "}",
-	    summary.majority, json_bool(summary.by_nodes), summary.survives);
+	json_add_string(object, "name", group->name);
+	fields_add(object, group_fields, summary.value, GROUP_FIELDS);
+	(void) snprintf(history, sizeof history, "%016" PRIx64, summary.origin);
+	json_add_string(object, "history", history);
+	missing = json_add_array(object, "missing");
+	for (size_t i = 0; i < group->voter_count; i++)
+		if (voter_is_missing(group, i))
+			json_append(missing, json_new_uint(group->voter[i]));
+	replicas = json_add_array(object, "replicas");
+	MEMBERS_FOREACH(member, group)
+		json_append(replicas, member_json(member));
+	json_add_uint(object, "majority", summary.majority);
+	json_add_bool(object, "by_nodes", summary.by_nodes);
+	json_add_uint(object, "survives", summary.survives);
+	return object;
+}
+
+static void
+groups_json(const struct group *groups, size_t count)
+{
+	json_object *object = json_new_object(), *array = json_add_array(object, "groups");
+
+	for (size_t i = 0; i < count; i++)
+		json_append(array, group_json(&groups[i]));
+	json_print(object, JSON_LINE);
 }
 
 static void
@@ -264,16 +298,13 @@ metric_head(const char *prefix, const struct field *field)
 static void
 series_begin(const char *prefix, const struct field *field, const struct group *group)
 {
-	printf("corosync_%s_%s{group=\"", prefix, field->name);
-	for (const char *at = group->name; *at != '\0';) {
-		const size_t size = *at == '\\' ? 0 : text_letter((const uint8_t *) at, strlen(at));
+	char name[TEXT_ESCAPED_MAX(sizeof group->name)];
 
-		if (size == 0)
-			printf("\\\\x%02X", (uint8_t) *at++);
-		else
-			printf("%s%.*s", *at == '"' ? "\\" : "", (int) size, at);
-		at += size;
-	}
+	printf("corosync_%s_%s{group=\"", prefix, field->name);
+	(void) text_escape(TEXT_NO_BACKSLASHES, group->name, strlen(group->name), name,
+	    sizeof name);
+	for (const char *at = name; *at != '\0'; at++)
+		printf(*at == '\\' || *at == '"' ? "\\%c" : "%c", *at);
 	putchar('"');
 }
 
@@ -329,15 +360,11 @@ groups_metrics(const struct group *groups, size_t count)
 static void
 groups_print(const struct group *groups, size_t count)
 {
-	if (options.json)
-		fputs("{\"groups\": [", stdout);
 	for (size_t i = 0; i < count; i++) {
-		fputs(i == 0 ? "" : options.json ? ", " : "\n", stdout);
-		(options.json ? group_json : group_show)(&groups[i]);
+		fputs(i == 0 ? "" : "\n", stdout);
+		group_show(&groups[i]);
 	}
-	if (options.json)
-		puts("]}");
-	else if (count == 0)
+	if (count == 0)
 		puts("No replica runs on a node that this one reaches.");
 }
 
@@ -357,7 +384,12 @@ status_run(struct group *group, const char *unused)
 	}
 	if (is_named && count == 0)
 		fail("No replica of \"%s\" runs on a node that this one reaches.", group->name);
-	(options.metrics ? groups_metrics : groups_print)(groups, count);
+	if (options.metrics)
+		groups_metrics(groups, count);
+	else if (options.json)
+		groups_json(groups, count);
+	else
+		groups_print(groups, count);
 	if (!is_named)
 		free(groups);
 }

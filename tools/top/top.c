@@ -126,7 +126,7 @@ output_write(const struct options *options, const struct view *view)
 	if (view == NULL)
 		return -ENODATA;
 	if (options->output == OUTPUT_JSON)
-		json_write(view);
+		view_json_print(view);
 	else
 		page_write(&page, view, NULL);
 	return 0;

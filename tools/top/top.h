@@ -135,10 +135,9 @@ size_t view_group(const struct view *view, size_t first);
 const corosync_cfg_node_t *view_node(const struct view *view, uint32_t node_id);
 int client_order(const void *a, const void *b);		/* of the clients in a view */
 
-/* top_text.c: writes users' text with its letters.  A backslash is doubled, and all other bytes
- * become \xNN, so different names stay different.  `utf8`: UTF-8 whatever the terminal shows;
- * otherwise only letters that the locale has. */
-void text_plain(const void *text, size_t len, bool utf8, char *to, size_t size);
+/* top_text.c: writes users' text with the letters of UTF-8 that the terminal shows.  A backslash is
+ * doubled, and all other bytes become \xNN, so different names stay different. */
+void text_plain(const void *text, size_t len, char *to, size_t size);
 /* Columns of a text that text_plain() wrote.  `*ret_bytes`: how many bytes fit into `most`. */
 int text_columns(const char *text, int most, size_t *ret_bytes);
 
@@ -166,7 +165,7 @@ struct page {
 void page_write(const struct page *page, const struct view *view, const struct view *before);
 
 /* top_json.c, top_metrics.c.  Without a view: no daemon answers. */
-void json_write(const struct view *view);
+void view_json_print(const struct view *view);
 void metrics_write(FILE *to, const struct view *view);
 /* Replaces the file at once.  0 or -errno. */
 int metrics_file(const char *path, const struct view *view);

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <corosync/util/escape.h>
 #include "tools/top/top.h"
 
 #define LABEL_BYTES	(4 * CPG_MAX_NAME_LENGTH + 1)
@@ -29,7 +30,7 @@ label(FILE *to, const char *name, const void *text, size_t len)
 {
 	char plain[LABEL_BYTES];
 
-	text_plain(text, len, true, plain, sizeof plain);
+	(void) text_escape(TEXT_DOUBLE_BACKSLASHES, text, len, plain, sizeof plain);
 	(void) fprintf(to, "%s=\"", name);
 	for (const char *at = plain; *at != '\0'; at++)
 		(void) fprintf(to, *at == '\\' || *at == '"' ? "\\%c" : "%c", *at);

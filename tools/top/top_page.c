@@ -144,10 +144,10 @@ title(const struct page *page, const struct view *view)
 	struct row row = { .len = 0 };
 	char name[256];
 
-	text_plain(view->cluster, strlen(view->cluster), false, name, sizeof name);
+	text_plain(view->cluster, strlen(view->cluster), name, sizeof name);
 	row_add(&row, "Cluster   %s, seen by node %" PRIu32, name, view->own_id);
 	if (own != NULL && own->name[0] != '\0') {
-		text_plain(own->name, strlen(own->name), false, name, sizeof name);
+		text_plain(own->name, strlen(own->name), name, sizeof name);
 		row_add(&row, " (%s)", name);
 	}
 	row_end(page, &row, STYLE_TITLE);
@@ -365,7 +365,7 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 		bool member = node->member || node->local;
 
 		row_add(&row, "%10u ", node->nodeid);
-		text_plain(node->name, strlen(node->name), false, text, sizeof text);
+		text_plain(node->name, strlen(node->name), text, sizeof text);
 		row_cell(&row, text, width);
 		row_cell(&row, node->local ? "this node" : node->ignored ? "ignored" : member
 		    ? "member" : node->connected ? "outside" : "not heard", 9);
@@ -451,7 +451,7 @@ groups(const struct page *page, const struct span *span, size_t shown)
 		size_t count = view_group(view, at);
 
 		row_add(&row, "%10zu ", count);
-		text_plain(group->value, group->length, false, text, sizeof text);
+		text_plain(group->value, group->length, text, sizeof text);
 		row_cell(&row, text, width);
 		for (size_t k = at; k < at + count && row.len < ROW_BYTES - 32; k++)
 			row_add(&row, "%" PRIu32 ":%" PRIu32 " ", view->member[k].node_id,
@@ -527,7 +527,7 @@ clients(const struct page *page, const struct span *span, size_t shown)
 		const struct client *client = ranked[i].client;
 
 		row_add(&row, "%10" PRIu32 " ", client->pid);
-		text_plain(client->name, strlen(client->name), false, text, sizeof text);
+		text_plain(client->name, strlen(client->name), text, sizeof text);
 		row_cell(&row, text, 16);
 		row_cell(&row, view_service(span->now, client->service, text), 9);
 		amount(ranked[i].requests, before, span->time_ns, number);

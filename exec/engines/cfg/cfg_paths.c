@@ -13,8 +13,8 @@
 #include <string.h>
 #include <syslog.h>
 
+#include <corosync/util/escape.h>
 #include "exec/base/assert.h"
-#include "exec/base/text.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
 #define WARN_LOOKS	50u	/* until an additional path counts as down */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/base/text.h"
+#include <corosync/util/escape.h>
 #include "exec/engines/cfg/cfg_engine.h"
 
 void

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <syslog.h>
 
-#include "exec/base/text.h"
+#include <corosync/util/escape.h>
 #include "exec/engines/cpg/cpg_engine.h"
 
 #define KEY		"totem.bypass_forbidden_groups"

@@ -8,7 +8,7 @@
 #include <syslog.h>
 
 #include <corosync/ipc/ring.h>
-#include "exec/base/text.h"
+#include <corosync/util/escape.h>
 #include "exec/engines/cpg/cpg_engine.h"
 
 static void

@@ -18,7 +18,7 @@
 #include <corosync/ipc/sam_wire.h>
 #include <corosync/sam.h>
 
-#include "exec/base/text.h"
+#include <corosync/util/escape.h>
 
 #define PREFIX		"resources.process."
 #define TIMEOUT_PREFIX	"runtime.patience."
