@@ -49,7 +49,7 @@ products_imitate()
 imitation_check()
 {
 	ok "the products are imitated" products_imitate
-	ok "they include a generated header" test -e tools/fplay/timeline_page.h
+	ok "they include a generated header" test -e config.h
 	ok "they include the test programs" test -e test/sim/vs
 	ok "none of them counts as a source" has_same_sources .
 	rm -r other-build

@@ -18,7 +18,6 @@
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_print.h"
 #include "tools/fplay/fplay_timeline.h"
-#include "tools/fplay/timeline_page.h"
 
 #define RECORD_BYTES_MAX	(FPLAY_TEXT_BYTES_MAX + 128u)
 #define PART_BYTES		(3u << 20)	/* a multiple of 3; browsers decode part by part */
@@ -365,13 +364,65 @@ description_write(const struct timeline *t)
 	(void) json_object_put(object);
 }
 
+/* --- the page -------------------------------------------------------------------------------- */
+
+static const uint8_t style_css[] = {
+#embed "timeline/style.css"
+};
+static const uint8_t page_html[] = {
+#embed "timeline/page.html"
+};
+static const uint8_t data_js[] = {
+#embed "timeline/data.js"
+};
+static const uint8_t marks_js[] = {
+#embed "timeline/marks.js"
+};
+static const uint8_t draw_js[] = {
+#embed "timeline/draw.js"
+};
+static const uint8_t list_js[] = {
+#embed "timeline/list.js"
+};
+static const uint8_t main_js[] = {
+#embed "timeline/main.js"
+};
+
+static void
+element_write(FILE *to, const char *tag, const uint8_t *content, size_t len)
+{
+	(void) fprintf(to, "<%s>\n", tag);
+	(void) fwrite(content, 1, len, to);
+	(void) fprintf(to, "</%s>\n", tag);
+}
+
+static void
+head_write(FILE *to)
+{
+	(void) fputs("<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\">\n"
+	    "<meta name=\"viewport\" content=\"width=device-width\">"
+	    "<title>Cluster timeline</title>\n", to);
+	element_write(to, "style", style_css, sizeof style_css);
+	(void) fwrite(page_html, 1, sizeof page_html, to);
+}
+
+static void
+scripts_write(FILE *to)
+{
+	element_write(to, "script", data_js, sizeof data_js);
+	element_write(to, "script", marks_js, sizeof marks_js);
+	element_write(to, "script", draw_js, sizeof draw_js);
+	element_write(to, "script", list_js, sizeof list_js);
+	element_write(to, "script", main_js, sizeof main_js);
+}
+
 static int
 page_write(struct timeline *t)
 {
 	struct fplay_event event;
 	int r = 0;
 
-	(void) fputs(timeline_page_begin, t->to);
+	head_write(t->to);
 	while (r == 0 && fplay_merge_next(t->merge, &event)) {
 		event.wall_ns = event.last_wall_ns = story_time(t->story,
 		    file_index(t->merge, event.file), event.monotonic_ns);
@@ -380,7 +431,7 @@ page_write(struct timeline *t)
 	}
 	part_write(t, t->len);
 	description_write(t);
-	(void) fputs(timeline_page_end, t->to);
+	scripts_write(t->to);
 	return r;
 }
 

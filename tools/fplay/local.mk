@@ -31,14 +31,8 @@ dist_sbin_SCRIPTS = tools/fplay/corosync-blackbox
 
 # The page that corosync-fplay --timeline writes.
 corosync_fplay_SOURCES += tools/fplay/fplay_timeline.c tools/fplay/fplay_timeline.h
-timeline_parts = tools/fplay/timeline/data.js tools/fplay/timeline/draw.js tools/fplay/timeline/embed \
+timeline_parts = tools/fplay/timeline/data.js tools/fplay/timeline/draw.js \
 	tools/fplay/timeline/list.js tools/fplay/timeline/main.js tools/fplay/timeline/marks.js \
 	tools/fplay/timeline/page.html tools/fplay/timeline/style.css
 EXTRA_DIST += $(timeline_parts)
-nodist_corosync_fplay_SOURCES = tools/fplay/timeline_page.h
-BUILT_SOURCES += tools/fplay/timeline_page.h
-CLEANFILES += tools/fplay/timeline_page.h
-tools/fplay/timeline_page.h: $(timeline_parts)
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && sh $(srcdir)/tools/fplay/timeline/embed \
-	    $(srcdir)/tools/fplay/timeline > $@.new && mv $@.new $@
-tools/fplay/fplay_timeline.$(OBJEXT): tools/fplay/timeline_page.h
+tools/fplay/fplay_timeline.$(OBJEXT): $(timeline_parts)
