@@ -21,4 +21,4 @@ noinst_HEADERS += include/corosync/ipc/sam_wire.h
 noinst_HEADERS += include/corosync/util/clock.h include/corosync/util/text.h \
 	include/corosync/util/proc.h \
 	include/corosync/util/cache.h include/corosync/util/integer.h include/corosync/util/units.h include/corosync/util/utf8.h
-noinst_HEADERS += include/corosync/util/escape.h include/corosync/util/json.h
+noinst_HEADERS += include/corosync/util/escape.h include/corosync/util/hash.h include/corosync/util/json.h

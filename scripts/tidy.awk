@@ -74,7 +74,7 @@ function columns(s,    parts, n, i, width)
 # --- layering ----------------------------------------------------------------------------------
 
 # What each folder may include beside itself.  A word is a folder, a header, or one of these kinds:
-#   memory	memory and string functions of libc, and cache.h, units.h, utf8.h of corosync/util
+#   memory	memory and string functions of libc, and cache.h, hash.h, units.h, utf8.h of util
 #   system	these, all other headers of the system, config.h, and corosync/util (not examples)
 #   qb		libqb
 #   public	the headers directly in corosync/
@@ -166,7 +166,7 @@ function layer_breach(room, name, angle,    row, words)
 	if (has_word(words, name) || has_word(words, kind_of(name, angle)))
 		return ""
 	if (begins(name, "corosync/util/") && room != "examples" \
-	    && (has_word(words, "system") || name ~ /\/(cache|units|utf8)\.h$/))
+	    && (has_word(words, "system") || name ~ /\/(cache|hash|units|utf8)\.h$/))
 		return ""
 	if (has_word(words, "memory") && angle \
 	    && name ~ /^(std(bool|ckdint|def|int|lib)|string|errno|limits|inttypes)\.h$/)

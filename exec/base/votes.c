@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include <corosync/util/units.h>
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
 #include "exec/base/votes.h"
 

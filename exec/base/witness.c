@@ -3,8 +3,8 @@
  */
 #include <string.h>
 
+#include <corosync/util/hash.h>
 #include "exec/base/buf.h"
-#include "exec/base/hash.h"
 #include "exec/base/witness.h"
 
 #define MAGIC		UINT64_C(0x315353454e544957)	/* "WITNESS1" */

@@ -11,9 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
-#include "exec/base/hash.h"
 #include "exec/os/state_file.h"
 #include "exec/ring/holders_file.h"
 

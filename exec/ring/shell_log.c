@@ -8,7 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/ring/shell_internal.h"
 
 #define LINE_BYTES		2048u

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
 

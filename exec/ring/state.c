@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/ring/state.h"

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
-#include "exec/base/hash.h"
 #include "exec/stats/silences.h"
 
 #define MAGIC		UINT64_C(0x3145434e454c4953)	/* "SILENCE1" in the file */

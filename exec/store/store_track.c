@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
 #include "exec/store/store_internal.h"
 

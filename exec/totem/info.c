@@ -3,7 +3,7 @@
  *
  * Answers the host's questions about the ring, names the enumerations, and sets the default timing.
  */
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/totem/internal.h"
 
 #define SILENCE_NS	(700 * MS_NS)

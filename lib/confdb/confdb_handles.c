@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/hash.h>
 #include "lib/confdb/confdb_private.h"
 
 #define TABLE_SIZE_FIRST	256u
@@ -89,15 +90,10 @@ table_grow(void)
 	return true;
 }
 
-/* FNV-1a. */
 hdb_handle_t
 confdb_handle_hash(const char *prefix)
 {
-	uint64_t value = UINT64_C(0xcbf29ce484222325);
-
-	for (; *prefix != '\0'; prefix++)
-		value = (value ^ (uint8_t) *prefix) * UINT64_C(0x100000001b3);
-	return value;
+	return hash_text(prefix);
 }
 
 /* Returns the entry of a prefix, or the handle that a new entry would get.  Prefixes with the same

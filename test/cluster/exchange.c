@@ -18,7 +18,7 @@
 
 #include <corosync/cpg.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 
 #define FILES		512u
 #define QUEUED_MAX	4096u

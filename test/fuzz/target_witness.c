@@ -7,8 +7,8 @@
  */
 #include <pthread.h>
 
+#include <corosync/util/hash.h>
 #include "exec/base/buf.h"
-#include "exec/base/hash.h"
 #include "test/fuzz/input.h"
 
 #define pthread_detach(thread)	0

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/base/prng.h"
 #include "exec/log/log.h"
 #include "exec/log/pause_watch.h"

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/base/witness_path.h"
 #include "tools/witness/tool.h"
 

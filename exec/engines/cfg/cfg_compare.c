@@ -16,7 +16,7 @@
 #include <syslog.h>
 
 #include <corosync/util/escape.h>
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/cfg/cfg_engine.h"
 
 #define SAY_AGAIN_NS	(60 * SEC_NS)	/* the same line, in a ring that changes often */

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/cfg/cfg_engine.h"
 
 #define LOOK_NS		(500 * MS_NS)	/* between two readings of an outdated file */

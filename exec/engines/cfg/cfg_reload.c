@@ -32,8 +32,8 @@
 #include <syslog.h>
 
 #include <corosync/util/escape.h>
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
-#include "exec/base/hash.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
 /* A removed node stays for a moment, because its vote may be needed to change who votes.  The

@@ -12,7 +12,7 @@
 #include <syslog.h>
 
 #include <corosync/util/units.h>
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/cmap/cmap_engine.h"
 
 #define RETRY_NS	SEC_NS

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/cpg/cpg_state.h"
 
 int

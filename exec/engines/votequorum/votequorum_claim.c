@@ -6,8 +6,8 @@
  */
 #include <string.h>
 
+#include <corosync/util/hash.h>
 #include "exec/base/assert.h"
-#include "exec/base/hash.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define PAUSE_NS	(500 * MS_NS)	/* after an attempt, beside twice its duration */

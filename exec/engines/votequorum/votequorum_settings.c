@@ -11,7 +11,7 @@
 #include <strings.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define RELOAD_KEY	"config.reload_in_progress"	/* 1 before the keys change, 0 afterwards */

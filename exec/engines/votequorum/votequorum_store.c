@@ -8,7 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define FILE_NAME	"votequorum"

@@ -7,7 +7,7 @@
 #include <errno.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define AGAIN_NS	(100 * MS_NS)	/* after a read that has led to no claim */

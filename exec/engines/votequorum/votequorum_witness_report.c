@@ -9,7 +9,7 @@
 
 #include <corosync/util/text.h>
 
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/base/witness_child.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 

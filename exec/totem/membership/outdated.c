@@ -15,7 +15,7 @@
  * A ring with quorum may have changed data that the refused node lacks.  So the node remembers the
  * version of such a ring after the refusals have stopped, and votequorum does not count it.
  */
-#include "exec/base/hash.h"
+#include <corosync/util/hash.h>
 #include "exec/totem/internal.h"
 
 #define KNOWN_NS	SEC_NS		/* how long the content of a probe counts */

@@ -11,6 +11,7 @@
  * A replay may repeat the fault.  So the directory of an outvoted replica records the verdict, and
  * the next process serves only after a check has confirmed it.
  */
+#include <corosync/util/hash.h>
 #include "lib/replica/core/parts.h"
 
 #define CHECK_PAUSE_NS	(3 * SEC_NS)	/* after the last note of a check */
@@ -18,13 +19,9 @@
 void
 core_digest_made(struct core *core, const void *digest, size_t len)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);	/* FNV-1a */
-
 	if (core->check.state != CHECK_MAKING)
 		return;
-	for (size_t i = 0; i < len; i++)
-		hash = (hash ^ ((const uint8_t *) digest)[i]) * UINT64_C(0x100000001b3);
-	core->check.hash = most(hash, 1);
+	core->check.hash = most(hash_bytes(digest, len), 1);
 	core->check.state = CHECK_MADE;
 }
 

@@ -3,8 +3,8 @@
  *
  * FNV-1a.  Results of the 64-bit one are on disk and on the wire.
  */
-#ifndef BASE_HASH_H
-#define BASE_HASH_H
+#ifndef COROSYNC_UTIL_HASH_H
+#define COROSYNC_UTIL_HASH_H
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
