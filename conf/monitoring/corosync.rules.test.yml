@@ -104,24 +104,17 @@ tests:
               summary: "The quorum device does not vote for b"
               description: "Check that corosync-qdevice runs there and reaches corosync-qnetd: corosync-qdevice-tool -s"
 
-  - name: a link is down and one loses packets, but an absent or older node raises no such alert
+  - name: a link is down and one loses packets, but an absent node raises no such alert
     interval: 15s
     input_series:
       - {series: 'corosync_node_member{instance="a",node="2",name="two"}', values: "1x40"}
       - {series: 'corosync_link_connected{instance="a",node="2",name="two",link="1"}', values: "0x40"}
-      - {series: 'corosync_link_unused{instance="a",node="2",name="two",link="1"}', values: "0x40"}
       - {series: 'corosync_link_loss_ratio{instance="a",node="2",name="two",link="1"}', values: "0x40"}
       - {series: 'corosync_node_member{instance="a",node="3",name="three"}', values: "0x40"}
       - {series: 'corosync_link_connected{instance="a",node="3",name="three",link="1"}', values: "0x40"}
-      - {series: 'corosync_link_unused{instance="a",node="3",name="three",link="1"}', values: "0x40"}
       - {series: 'corosync_link_loss_ratio{instance="a",node="3",name="three",link="1"}', values: "0x40"}
-      - {series: 'corosync_node_member{instance="a",node="4",name="four"}', values: "1x40"}
-      - {series: 'corosync_link_connected{instance="a",node="4",name="four",link="1"}', values: "0x40"}
-      - {series: 'corosync_link_unused{instance="a",node="4",name="four",link="1"}', values: "1x40"}
-      - {series: 'corosync_link_loss_ratio{instance="a",node="4",name="four",link="1"}', values: "0x40"}
       - {series: 'corosync_node_member{instance="a",node="5",name="five"}', values: "1x40"}
       - {series: 'corosync_link_connected{instance="a",node="5",name="five",link="1"}', values: "1x40"}
-      - {series: 'corosync_link_unused{instance="a",node="5",name="five",link="1"}', values: "0x40"}
       - {series: 'corosync_link_loss_ratio{instance="a",node="5",name="five",link="1"}', values: "0.1x40"}
     alert_rule_test:
       - alertname: CorosyncLinkDown

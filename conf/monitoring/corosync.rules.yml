@@ -76,7 +76,7 @@ groups:
 
       - alert: CorosyncLinkDown
         expr: >-
-          corosync_link_connected == 0 unless corosync_link_unused == 1
+          corosync_link_connected == 0
           unless ignoring (link) corosync_node_member == 0
         for: 1m
         labels: {severity: warning}

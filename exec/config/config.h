@@ -279,8 +279,8 @@ bool config_has_link(const struct config *config, uint32_t link);
 uint32_t config_first_link(const struct config *config);
 uint16_t config_node_port(const struct config *config, const struct config_node *node,
     uint32_t link);
-/* Up to 0.4.0, link 0 without a section used the port of another link's section.  Such clusters may
- * have no other port open.  In all other cases this is config_node_port(). */
+/* Link 0 without a section also uses the port of another link's section, because existing clusters
+ * may have no other port open.  In all other cases this is config_node_port(). */
 uint16_t config_node_fallback_port(const struct config *config, const struct config_node *node,
     uint32_t link);
 enum totem_link_mode config_link_mode(const struct config *config);

@@ -299,7 +299,7 @@ token_set(struct config *config, const char *file, struct config_reports *report
 
 /* Derives the retransmission time, and raises it to 30 ms if necessary.  If `token` or the
  * retransmit count is out of range, a shorter time is an error, as in Corosync 3.  Otherwise only a
- * token timeout of 30 ms is an error, as in our earlier releases. */
+ * token timeout of 30 ms is an error. */
 static void
 retransmit_derive(struct config *config, const char *file, struct config_reports *reports)
 {

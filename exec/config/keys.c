@@ -182,8 +182,8 @@ type_of(const struct config_key *known, enum config_width width)
 	return width == CONFIG_STRING ? CONFIG_WORD : CONFIG_COUNT;
 }
 
-/* Returns whether the key is left out when its value is empty.  Earlier releases leave out only
- * these keys.  We must match them, because nodes compare their lists of keys. */
+/* Returns whether the key is left out when its value is empty.  The set of these keys must not
+ * change between releases, because nodes compare their lists of keys. */
 static bool
 is_omitted_if_empty(const struct config_key *key)
 {

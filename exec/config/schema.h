@@ -65,7 +65,7 @@ enum config_property {
 	CONFIG_COMMON = 8,
 	CONFIG_LOCKED = 16,	/* as in Corosync 3, clients can set no key that begins so */
 	CONFIG_SHOWN = 32,	/* runtime.config has its number, as for each timing key */
-	/* Corosync 3 or version 0.1.0 runs with any value, so a wrong one only has no effect. */
+	/* Existing files may have any value, so a wrong one only has no effect. */
 	CONFIG_LENIENT = 64,
 	/* Corosync 3 runs with any number that fits `width`, so one above `max` gives a warning.
 	 * So does a count below `min`.  If `min` is not 0, a 0 means the default. */

@@ -19,12 +19,12 @@
 
 #include "tools/cfgtool/cfgtool_print.h"
 #include "tools/common/library.h"
-#include "tools/common/links.h"
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
 /* Not in the distribution's libcfg: the program starts with that one, too, and says so. */
 #pragma weak corosync_cfg_nodes_get
+#pragma weak corosync_cfg_links_get
 #pragma weak corosync_cfg_ignore
 
 #define LONG_ONLY	256	/* plus its row: what getopt_long() returns without a letter */
@@ -86,8 +86,10 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 	if (cluster->count > NODES_MAX)
 		cluster->count = NODES_MAX;
 	if (error == CS_OK)
-		error = links_read(handle, cluster->node, cluster->count, NODES_MAX * CFG_MAX_LINKS,
+		error = corosync_cfg_links_get(handle, NODES_MAX * CFG_MAX_LINKS,
 		    &cluster->link_count, cluster->link);
+	if (cluster->link_count > NODES_MAX * CFG_MAX_LINKS)
+		cluster->link_count = NODES_MAX * CFG_MAX_LINKS;
 	if (error == CS_OK)
 		health_get(cluster);
 	if (error == CS_OK)
@@ -194,15 +196,12 @@ do_ignore(corosync_cfg_handle_t handle)
 	return 1;
 }
 
-/* An order without an answer but success or failure.  `missing` is said when the daemon cannot do
- * this. */
+/* An order without an answer but success or failure. */
 static int
-order_end(cs_error_t error, const char *failure, const char *missing)
+order_end(cs_error_t error, const char *failure)
 {
 	patience_end();
-	if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, "%s\n", missing);
-	else if (error != CS_OK)
+	if (error != CS_OK)
 		trouble_say(error, "%s", failure);
 	return error == CS_OK ? 0 : 1;
 }
@@ -211,8 +210,7 @@ static int
 do_reopen(corosync_cfg_handle_t handle)
 {
 	return order_end(corosync_cfg_reopen_log_files(handle),
-	    "Could not reopen corosync logging files",
-	    "This daemon opens its log files again when it gets SIGHUP, not by -L");
+	    "Could not reopen corosync logging files");
 }
 
 static int
@@ -230,9 +228,7 @@ do_kill(corosync_cfg_handle_t handle)
 	(void) snprintf(failure, sizeof failure, "Could not kill node (error = %s)%s",
 	    cs_strerror(error),
 	    error == CS_ERR_NOT_EXIST ? ": no member of the ring has this id" : "");
-	return order_end(error, failure,
-	    "This daemon or the other node's is too old to be stopped so: stop corosync on that "
-	    "node");
+	return order_end(error, failure);
 }
 
 static int
@@ -252,8 +248,7 @@ do_shutdown(corosync_cfg_handle_t handle)
 	    ? "Could not shutdown: a program objects, and the log names it; --force stops the "
 	    "daemon all the same" : error == CS_ERR_EXIST
 	    ? "Could not shutdown: another request still waits for the programs' answers"
-	    : "Could not shutdown", "This daemon does not stop by -H: use systemctl stop corosync, "
-	    "or send it SIGTERM");
+	    : "Could not shutdown");
 }
 
 static int

@@ -16,6 +16,7 @@
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
+/* The distribution's libcfg lacks it.  The program starts with that one, too, and says so. */
 #pragma weak corosync_cfg_patience
 
 struct long_silence
@@ -54,8 +55,7 @@ failure_say(cs_error_t error, const char *why)
 		(void) fprintf(stderr, "Patience is not confirmed, because %s.  The request "
 		    "stays.\n", why);
 	else if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, "Patience is refused, because %s.\n",
-		    why[0] != '\0' ? why : "this node runs an older version");
+		(void) fprintf(stderr, "Patience is refused, because %s.\n", why);
 	else
 		trouble_say(error, "Could not ask for patience");
 }
@@ -65,7 +65,7 @@ cfgtool_patience(corosync_cfg_handle_t handle, const char *text)
 {
 	const unsigned long seconds = strtoul(text, NULL, 10);
 	char why[CFG_PATIENCE_WHY_LEN] = "";
-	cs_error_t error = CS_ERR_NOT_SUPPORTED;
+	cs_error_t error;
 	struct long_silence silence;
 
 	if (text[0] == '\0' || text[strspn(text, "0123456789")] != '\0'
@@ -75,8 +75,7 @@ cfgtool_patience(corosync_cfg_handle_t handle, const char *text)
 		    "%u\n", text, CFG_PATIENCE_MAX);
 		return 1;
 	}
-	if (corosync_cfg_patience != NULL)
-		PATIENCE_RETRY(error, corosync_cfg_patience(handle, (unsigned int) seconds, why));
+	PATIENCE_RETRY(error, corosync_cfg_patience(handle, (unsigned int) seconds, why));
 	silence = long_silence_get();
 	patience_end();
 	if (error != CS_OK)

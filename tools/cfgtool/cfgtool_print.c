@@ -45,8 +45,6 @@ link_trouble(const corosync_cfg_node_t *node, const corosync_cfg_link_t *link)
 		return "the link is not open on this node";
 	if (!link->enabled)
 		return "the node has no address on this link";
-	if (link->unused)
-		return "unused: the version on that node has only link 0";
 	if (link->rx_connected)
 		return "one direction only: packets to the node do not arrive";
 	return link->tx_connected ? "one direction only: packets from the node do not arrive"

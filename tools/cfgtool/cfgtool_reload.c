@@ -17,7 +17,7 @@
 #define WHY_KEY	"config.reload_error_message"
 #define KEPT_KEY	"config.reload_restart_needed"
 
-/* Earlier libraries lack it. */
+/* The distribution's libcfg lacks it.  The program starts with that one, too, and says so. */
 #pragma weak corosync_cfg_reload_config_force
 
 char *
@@ -47,7 +47,7 @@ remark_print(const char *key, const char *heading)
 static cs_error_t
 request(corosync_cfg_handle_t handle, bool is_forced)
 {
-	if (is_forced && corosync_cfg_reload_config_force != NULL)
+	if (is_forced)
 		return corosync_cfg_reload_config_force(handle);
 	return corosync_cfg_reload_config(handle);
 }
@@ -78,9 +78,6 @@ cfgtool_reload(corosync_cfg_handle_t handle, bool is_forced)
 	if (reason != NULL)
 		(void) fprintf(stderr, "Could not reload configuration, nothing was changed (%s): "
 		    "%s\n", cs_strerror(error), reason);
-	else if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, "This daemon reads corosync.conf only when it starts: "
-		    "restart it, one node after the other\n");
 	else
 		trouble_say(error, "Could not reload configuration");
 	free(reason);

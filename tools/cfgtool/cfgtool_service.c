@@ -20,7 +20,6 @@
 
 #define TALKS		"cfg"	/* the engine that answers us, so it runs */
 #define RUNS		"running"
-#define STARTS_ONLY	"This daemon loads its engines only when it starts"
 
 /* The log has no line about these refusals. */
 static const char *
@@ -72,8 +71,6 @@ load(corosync_cfg_handle_t handle, const char *service)
 		status = 0;
 	else if (state != NULL)
 		(void) fprintf(stderr, "Could not load service: %s\n", state);
-	else if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, "%s\n", STARTS_ONLY);
 	else if (error == CS_ERR_INVALID_PARAM || error == CS_ERR_NAME_TOO_LONG)
 		(void) fprintf(stderr, "Could not load service: '%s' is not the name of an engine. "
 		    "It is the name of its file without .so: letters, digits, - and _\n", service);
@@ -99,9 +96,7 @@ unload(corosync_cfg_handle_t handle, const char *service)
 			error = CS_ERR_FAILED_OPERATION;
 	}
 	patience_end();
-	if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, "%s\n", STARTS_ONLY);
-	else if (error == CS_ERR_ACCESS && strcmp(service, TALKS) == 0)
+	if (error == CS_ERR_ACCESS && strcmp(service, TALKS) == 0)
 		(void) fprintf(stderr, "Could not unload service: cfg receives the commands to "
 		    "load services, so it could not be loaded again\n");
 	else if (error != CS_OK)

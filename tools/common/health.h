@@ -15,7 +15,7 @@
 #define HEALTH_LINE_BYTES	96u
 
 struct health {
-	char bypass_off[256];		/* the reason; empty: it is on, or the daemon has none */
+	char bypass_off[256];		/* the reason; empty: it is on */
 	uint32_t bypassed;		/* a node, or 0 */
 	size_t count;
 	struct health_node {		/* in the order of the caller's nodes */
@@ -24,7 +24,7 @@ struct health {
 	} node[HEALTH_NODES_MAX];
 };
 
-/* `link` is any link of this node.  What an older daemon does not have stays 0. */
+/* `link` is any link of this node.  What cannot be read stays 0. */
 void health_read(cmap_handle_t stats, const corosync_cfg_node_t *nodes, size_t count,
     unsigned int link, struct health *ret_health);
 /* Writes the next sentence about a fault, or returns false.  `*at` begins with 0. */

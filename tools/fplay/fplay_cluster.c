@@ -285,11 +285,6 @@ answer_take(struct fplay_merge *merge, struct node *node)
 		return;
 	rewind(node->errors);
 	for (int i = 0; i < 1000 && fgets(line, sizeof line, node->errors) != NULL; i++) {
-		if (strstr(line, "--export") != NULL && strstr(line, "option") != NULL) {
-			(void) snprintf(why, sizeof why, "its corosync-fplay is older; copy its "
-			    "files flight*.record, and name them");
-			break;
-		}
 		line[strcspn(line, "\r\n")] = '\0';
 		if (line[0] != '\0')
 			(void) snprintf(why, sizeof why, "%s", line);

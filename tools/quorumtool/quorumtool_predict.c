@@ -40,8 +40,6 @@ error_say(cs_error_t error)
 {
 	static const struct { cs_error_t error; const char *why; } reasons[] = {
 		{ CS_ERR_LIBRARY, "corosync is not running, or is not using votequorum" },
-		{ CS_ERR_INVALID_PARAM, "the running corosync is too old for that" },
-		{ CS_ERR_MESSAGE_ERROR, "the running corosync is too old for these steps" },
 		{ CS_ERR_TOO_BIG, "the steps are too long, or name too many nodes" },
 	};
 

@@ -98,7 +98,7 @@ struct view {
 	uint64_t silence_limit_ms;
 	struct health health;
 	struct witness_keys witness;
-	bool known[COUNT_COUNT];	/* older daemons do not have all keys */
+	bool known[COUNT_COUNT];	/* the key could be read */
 	uint64_t count[COUNT_COUNT];
 	char limit[NAME_BYTES];		/* what limits the window now */
 	bool has_latency;

@@ -168,7 +168,6 @@ links(FILE *to, const struct view *view)
 		{ "link_tx_connected", "1: packets to the member arrive over the link." },
 		{ "link_rx_connected", "1: packets from the node arrive over the link." },
 		{ "link_in_use", "1: messages for the node travel over the link." },
-		{ "link_unused", "1: the version of the member has only link 0." },
 		{ "link_loss_ratio", "Part of the packets to the node that a lossy link drops." },
 		{ "link_mtu_bytes", "Largest packet that is known to pass; 0: not known." },
 		{ "link_round_trip_seconds", "Round trip over the link; 0: not known." },
@@ -180,7 +179,7 @@ links(FILE *to, const struct view *view)
 			const corosync_cfg_link_t *link = &view->link[k];
 			const char *name = view_node(view, link->nodeid)->name;
 			const double value[] = { link->connected, link->tx_connected,
-				link->rx_connected, link->in_use, link->unused,
+				link->rx_connected, link->in_use,
 				link->loss_permille / 1e3, link->mtu,
 				(double) (link->round_trip_ns / 1000) / 1e6 };
 

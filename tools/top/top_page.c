@@ -213,10 +213,11 @@ latency(const struct page *page, const struct span *span)
 		bucket[i] = now->latency[i] - (since ? before->latency[i] : 0);
 		samples += bucket[i];
 	}
+	if (!now->has_latency)
+		return;
 	row_add(&row, "Latency   ");
-	if (!now->has_latency || samples == 0) {
-		row_add(&row, now->has_latency ? "this node sends no messages"
-		    : "an older daemon does not measure it");
+	if (samples == 0) {
+		row_add(&row, "this node sends no messages");
 		row_end(page, &row, STYLE_PLAIN);
 		return;
 	}
@@ -397,8 +398,8 @@ link_row(const struct page *page, const corosync_cfg_link_t *link, enum style st
 		(void) snprintf(loss, sizeof loss, "%.1f %%", link->loss_permille / 10.0);
 	row_add(&row, "%10u %-4u %-11s %7s %10s  %6u %s", link->nodeid, link->link,
 	    link->connected ? link->in_use ? "in use" : "connected" : !link->enabled ? "disabled"
-	    : link->unused ? "unused" : link->rx_connected ? "only from"
-	    : link->tx_connected ? "only to" : "down", loss, trip, link->mtu, link->address);
+	    : link->rx_connected ? "only from" : link->tx_connected ? "only to" : "down",
+	    loss, trip, link->mtu, link->address);
 	row_end(page, &row, style);
 }
 

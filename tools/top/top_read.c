@@ -7,12 +7,12 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
-#include "tools/common/links.h"
 #include "tools/common/patience.h"
 #include "tools/top/top.h"
 
 /* Not in the distribution's libcfg, with which this program also starts, to say so. */
 #pragma weak corosync_cfg_nodes_get
+#pragma weak corosync_cfg_links_get
 
 #define CLIENTS		"stats.ipcs.service"
 #define SERVICES	"runtime.services."
@@ -313,16 +313,17 @@ static cs_error_t
 links_get(const struct source *source, struct view *view)
 {
 	size_t count = 0;
-	cs_error_t error = links_read(source->cfg, view->node, view->node_count, VIEW_LINKS_MAX,
-	    &count, view->link);
+	cs_error_t error = corosync_cfg_links_get(source->cfg, VIEW_LINKS_MAX, &count, view->link);
 
-	for (size_t i = 0; i < count; i++) {
+	if (error != CS_OK)
+		return error;
+	for (size_t i = 0; i < count && i < VIEW_LINKS_MAX; i++) {
 		const corosync_cfg_node_t *node = view_node(view, view->link[i].nodeid);
 
 		if (node != NULL && !node->local)
 			view->link[view->link_count++] = view->link[i];
 	}
-	return error;
+	return CS_OK;
 }
 
 static cs_error_t

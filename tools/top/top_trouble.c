@@ -12,7 +12,7 @@ bool
 link_is_bad(const struct view *view, const corosync_cfg_link_t *link)
 {
 	return view_node(view, link->nodeid)->member
-	    && (link->loss_permille > 0 || (!link->connected && !link->unused));
+	    && (link->loss_permille > 0 || !link->connected);
 }
 
 size_t

@@ -51,9 +51,8 @@ writer_lock(const uint8_t block[WITNESS_DATA_BYTES])
 	const char *path = getenv(WITNESS_LOCK_VARIABLE);
 	struct flock lock = { .l_type = F_WRLCK, .l_start = byte_of(block), .l_len = 1 };
 
-	/* The daemon is older than this program. */
 	if (path == NULL)
-		return 0;
+		return -ENOLCK;
 	if (lock_fd < 0)
 		lock_fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, S_IRUSR | S_IWUSR);
 	for (int i = 0; i < TRIES; i++) {
