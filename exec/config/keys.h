@@ -31,6 +31,6 @@ int config_items(const struct config *config, const char *text, size_t len, conf
 /* The keys about quorum.  A node without a nodeid gets a substitute.  False: the provider is not
  * votequorum. */
 struct vq_keys;
-bool config_vote_keys(const struct config *config, const char *text, size_t len,
+[[nodiscard]] bool config_vote_keys(const struct config *config, const char *text, size_t len,
     struct vq_keys *ret_keys);
 #endif

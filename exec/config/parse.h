@@ -23,8 +23,8 @@
 
 #define CONFIG_NAME_MAX		255u	/* of a section or key */
 #define CONFIG_DEPTH_MAX	128u
-#define CONFIG_FILE_BYTES_MAX	(1024u * 1024u)
 #define CONFIG_PATH_MAX		((CONFIG_NAME_MAX + 1u) * 9u)
+constexpr size_t CONFIG_FILE_BYTES_MAX = 1024 * 1024;
 
 /* A section that begins (key NULL), or a key. */
 struct config_event {
@@ -44,6 +44,6 @@ struct config_syntax_error {
 };
 
 /* 0; what `on_event` returned; or -EBADMSG, then `ret_error` says where and why. */
-int config_parse(const char *bytes, size_t len, config_event_fn on_event, void *host,
+[[nodiscard]] int config_parse(const char *bytes, size_t len, config_event_fn on_event, void *host,
     struct config_syntax_error *ret_error);
 #endif

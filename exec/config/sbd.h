@@ -14,7 +14,7 @@
 /* Returns the time of its watchdog.  A disk has its own times, and the result is then 0. */
 uint32_t sbd_watchdog_ms(const char *text);
 /* Finds the first disk.  False: sbd has none, or does not live on without it. */
-bool sbd_disk_find(const char *text, char path[SBD_VALUE_BYTES]);
+[[nodiscard]] bool sbd_disk_find(const char *text, char path[SBD_VALUE_BYTES]);
 /* By how much msgwait exceeds the time of the watchdog.  False: this is no header of sbd. */
-bool sbd_margin_read(const uint8_t header[SBD_HEADER_BYTES], uint64_t *ret_ms);
+[[nodiscard]] bool sbd_margin_read(const uint8_t header[SBD_HEADER_BYTES], uint64_t *ret_ms);
 #endif

@@ -18,10 +18,10 @@ struct config_text {
 
 /* Whether only carriage returns separate the lines.  The text would be read as a single line, and
  * its first comment would hide all that follows. */
-bool config_text_lacks_line_feeds(const char *bytes, size_t len);
+[[nodiscard]] bool config_text_lacks_line_feeds(const char *bytes, size_t len);
 /* Puts the next line into `line`, without its line feed.  1; 0: there is none; -E2BIG: it is too
  * long; -EBADMSG: it has a zero byte outside of a comment, as each file in UTF-16 has. */
-int config_text_line(struct config_text *text, char line[CONFIG_LINE_MAX + 1]);
+[[nodiscard]] int config_text_line(struct config_text *text, char line[CONFIG_LINE_MAX + 1]);
 /* The first byte that is not valid UTF-8, or NULL. */
 const char *config_text_invalid(const char *text);
 

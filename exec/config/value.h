@@ -23,15 +23,17 @@ void config_habit_note(struct config *config, enum config_habit habit, unsigned 
 /* One note for each habit that was found since the last call, with its lines. */
 void config_habits_report(struct config *config, const char *file, struct config_reports *reports);
 /* Decimal, or hexadecimal behind 0x; nothing else.  0, -EINVAL or -ERANGE. */
-int config_number(const char *text, uint64_t *ret_number);
+[[nodiscard]] int config_number(const char *text, uint64_t *ret_number);
 /* The same for a key of that width.  Corosync 3 lets a negative number of 64 bits wrap around. */
-int config_number_of_width(const char *text, enum config_width width, uint64_t *ret_number);
+[[nodiscard]] int config_number_of_width(const char *text, enum config_width width,
+    uint64_t *ret_number);
 /* Does this number stand for the default of the key? */
 bool config_means_default(const struct config_key *key, uint64_t number);
 
 /* Makes a plain address or name of `text`, in place.  `network`: it may be that of a network.  0,
  * then `ret_why` says what was cut off, or is NULL; or -EINVAL, then it has a hint or is NULL. */
-int config_address_read(char text[static CONFIG_TEXT_MAX], bool network, const char **ret_why);
+[[nodiscard]] int config_address_read(char text[static CONFIG_TEXT_MAX], bool network,
+    const char **ret_why);
 /* Is it an IPv4 address that only inet_aton(3) reads, such as 10.1 or 10.0.0.010? */
 bool config_address_is_archaic(const char *text);
 bool config_address_is_wildcard(const char *text);

@@ -10,5 +10,5 @@
 
 /* Is the loaded library `name` one of ours?  If not, its path and the remedy go to standard error.
  */
-bool library_check(const char *program, const char *name);
+[[nodiscard]] bool library_check(const char *program, const char *name);
 #endif

@@ -13,7 +13,7 @@
 void fplay_lives_add(struct fplay_merge *merge, const char *instance);
 /* Writes the files to standard output, each behind a line "record BYTES alive|dead", and then the
  * fences.  False: that failed. */
-bool fplay_export(const struct fplay_merge *merge);
+[[nodiscard]] bool fplay_export(const struct fplay_merge *merge);
 /* Adds the records of such an output, which is in a file.  Returns how many were usable. */
 size_t fplay_import(struct fplay_merge *merge, FILE *answer, const char *host);
 /* The same for a path.  False: the file has no such record. */

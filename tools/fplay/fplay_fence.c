@@ -137,7 +137,7 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 	    || strcmp(attribute(line, "action", f.action, sizeof f.action), "on") == 0
 	    || source >= merge->count)
 		return;
-	more = realloc(merge->fence, (merge->fence_count + 1) * sizeof f);
+	more = reallocarray(merge->fence, merge->fence_count + 1, sizeof f);
 	if (more == NULL)
 		return;
 	merge->fence = more;

@@ -37,9 +37,11 @@ struct fplay_event {
 
 /* Reads the whole file.  0 or -errno; -EBADMSG: it is not such a file, and `ret_why` says what is
  * wrong. */
-int fplay_file_open(const char *path, struct fplay_file **ret_file, const char **ret_why);
+[[nodiscard]] int fplay_file_open(const char *path, struct fplay_file **ret_file,
+    const char **ret_why);
 /* The same for a descriptor, which belongs to the file now, also after an error. */
-int fplay_file_adopt(int fd, const char *path, struct fplay_file **ret_file, const char **ret_why);
+[[nodiscard]] int fplay_file_adopt(int fd, const char *path, struct fplay_file **ret_file,
+    const char **ret_why);
 /* Accepts NULL; returns NULL. */
 struct fplay_file *fplay_file_close(struct fplay_file *file);
 

@@ -16,5 +16,5 @@ struct fplay_report {
 };
 
 /* Returns the exit status. */
-int fplay_report_write(const struct fplay_report *report);
+[[nodiscard]] int fplay_report_write(const struct fplay_report *report);
 #endif

@@ -11,6 +11,6 @@
 #include "tools/fplay/fplay_story.h"
 
 /* Takes all events of `merge`, and writes those that are selected.  0 or -errno. */
-int fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct story *story,
-    const struct fplay_select *select, uint64_t *ret_count);
+[[nodiscard]] int fplay_timeline_write(const char *path, struct fplay_merge *merge,
+    const struct story *story, const struct fplay_select *select, uint64_t *ret_count);
 #endif

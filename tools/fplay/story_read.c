@@ -39,7 +39,7 @@ fact_add(struct reader *r, enum fact_kind kind, int64_t length)
 	struct story *s = r->story;
 
 	if (s->fact_count == s->fact_room) {
-		struct fact *more = realloc(s->fact, (2 * s->fact_room + 256) * sizeof *more);
+		struct fact *more = reallocarray(s->fact, 2 * s->fact_room + 256, sizeof *more);
 
 		s->failed |= more == NULL;
 		if (more == NULL)

@@ -80,7 +80,7 @@ void
 story_name_add(struct story *story, const struct life *life, int64_t at, unsigned int node,
     const char *text)
 {
-	struct story_name *name = realloc(story->name, (story->name_count + 1) * sizeof *name);
+	struct story_name *name = reallocarray(story->name, story->name_count + 1, sizeof *name);
 
 	story->failed |= name == NULL;
 	if (name == NULL)

@@ -181,7 +181,7 @@ static void *
 grow(void *array, size_t count, size_t size)
 {
 	return count == 0 || (count & (count - 1)) == 0
-	    ? realloc(array, (count == 0 ? 1 : 2 * count) * size) : array;
+	    ? reallocarray(array, count == 0 ? 1 : 2 * count, size) : array;
 }
 
 int

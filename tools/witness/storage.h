@@ -25,11 +25,13 @@ bool storage_is_current(int fd, const char *path);
 /* Returns a descriptor.  -ENOTBLK: the path is neither a file nor a block device. */
 int storage_open(const char *path, int flags);
 /* -ENODATA: the storage ends before. */
-int storage_read(int fd, off_t offset, size_t bytes);
+[[nodiscard]] int storage_read(int fd, off_t offset, size_t bytes);
 /* Writes `count` blocks of the buffer, from its block `first` on, to the same place. */
-int storage_write(int fd, uint32_t first, uint32_t count);
+[[nodiscard]] int storage_write(int fd, uint32_t first, uint32_t count);
 /* Reads blocks, and returns the bytes that count, one block after the other. */
-int storage_read_data(int fd, uint32_t first, uint32_t count, const uint8_t **ret_data);
+[[nodiscard]] int storage_read_data(int fd, uint32_t first, uint32_t count,
+    const uint8_t **ret_data);
 /* Replaces one block.  It never makes a file longer. */
-int storage_write_data(int fd, uint32_t block, const uint8_t data[WITNESS_DATA_BYTES]);
+[[nodiscard]] int storage_write_data(int fd, uint32_t block,
+    const uint8_t data[WITNESS_DATA_BYTES]);
 #endif

@@ -12,9 +12,9 @@
 bool refuse(const char *path, const char *format, ...) __attribute__((format(printf, 2, 3)));
 bool refuse_error(const char *path, const char *done, int error);
 /* Is this block of storage_buffer one of that witness, with nothing else in it? */
-bool block_belongs(uint64_t id, uint32_t block);
+[[nodiscard]] bool block_belongs(uint64_t id, uint32_t block);
 /* Does the storage begin with the head of that witness? */
-bool witness_is(const char *path, int fd, uint64_t id);
+[[nodiscard]] bool witness_is(const char *path, int fd, uint64_t id);
 
 struct place {
 	enum { PLACE_NEW_FILE, PLACE_OLD_FILE, PLACE_DEVICE } kind;
@@ -32,7 +32,7 @@ void mounts_request_end(unsigned int changes_before, bool has_looked_up);
 /* While the child writes, neither SIGTERM nor the end of the daemon ends it. */
 void writer_shield(bool is_writing);
 /* Locks the witness to which this block belongs.  0 or -errno. */
-int writer_lock(const uint8_t block[WITNESS_DATA_BYTES]);
+[[nodiscard]] int writer_lock(const uint8_t block[WITNESS_DATA_BYTES]);
 void writer_unlock(void);
 
 /* serve.c: answers the daemon's requests until its input ends.  False: it has ended otherwise. */
