@@ -20,6 +20,7 @@ from corosync_setup import Failure, Places  # noqa: E402
 from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.cluster import changes_show  # noqa: E402
 from corosync_setup.commands.configure import assignment  # noqa: E402
+from corosync_setup.common.edit import Text  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.settings import WAS_TWO_NODE, Node, Settings  # noqa: E402
 from corosync_setup.steps.load import names_check  # noqa: E402
@@ -60,7 +61,6 @@ quorum { two_node: 1; provider: corosync_votequorum }
 FILES = {
     "plain": PLAIN,
     "CRLF": PLAIN.replace("\n", "\r\n"),
-    "CR": PLAIN.replace("\n", "\r"),
     "byte order mark": "\ufeff" + PLAIN.partition("\n")[2],
     "Latin-1": PLAIN.replace("first", "f\udcfcnfte"),
     "no final newline": PLAIN.rstrip(),
@@ -104,7 +104,7 @@ class Edits(unittest.TestCase):
                 self.assertEqual(comments(two.text), comments(text))
 
     def test_the_layout_stays(self) -> None:
-        for form in "plain", "CRLF", "CR", "no final newline":
+        for form in "plain", "CRLF", "Latin-1", "no final newline":
             with self.subTest(form):
                 three = Settings(Here(), FILES[form]).changed(THIRD, True, False)
                 self.assertEqual(three.keys["quorum.expected_votes"], "3")
@@ -143,6 +143,21 @@ class Edits(unittest.TestCase):
         single = pair.changed(pair.nodes[1], False, False)
         self.assertFalse(single.has_device)
         self.assertEqual(comments(single.text), comments(text))
+
+    def test_a_refused_encoding_is_named(self) -> None:
+        for encoding in "utf-16", "utf-16-le", "utf-16-be":
+            text = PLAIN.encode(encoding).decode(errors="surrogateescape")
+            with self.subTest(encoding):
+                self.assertRaisesRegex(Failure, "UTF-16", Settings, Here(), text)
+                self.assertRaisesRegex(Failure, "UTF-16", Text, text)
+        self.assertRaisesRegex(Failure, "CR only", Settings, Here(), PLAIN.replace("\n", "\r"))
+
+    def test_a_section_is_found_by_a_quoted_number(self) -> None:
+        for number in '"1"', "\u201c1\u201d", "\xab\xa01\xa0\xbb # the second":
+            section = f"version: 2\ninterface {{\nlinknumber: {number}\nmcastport: 5500\n}}"
+            old = Settings(Here(), PLAIN.replace("version: 2", section))
+            self.assertEqual(old.assigned({"totem.interface.1.mcastport": "5600"}).text,
+                             old.text.replace("5500", "5600").replace("n: 7", "n: 8"))
 
     def test_a_value_sets_no_other_key(self) -> None:
         for value in "a; token: 99", "a token: 99", "a }", "{":

@@ -7,6 +7,7 @@ usage: test_setup_files.py [COUNT [SEED]], in the build tree
 
 The files are the samples of the project, and COUNT generated ones.  Each goes through the agent's
 disk, and the daemon reads each result.  Only the refusals in REFUSED may occur, and name a line.
+Each line that an edit does not concern must keep its bytes.
 """
 import os
 import random
@@ -29,7 +30,11 @@ from corosync_setup.settings import Node, Settings  # noqa: E402
 
 SAMPLES = "conf/corosync.conf.example*", "debian/corosync.conf", "test/unit/[cs]*/*.conf"
 REFUSED = re.compile(r"(no node list, and|which service is meant; see) line \d+ of corosync.conf")
-ENCODINGS = "utf-8", "utf-8", "utf-8-sig", "latin-1", "utf-16", "utf-16-le", "utf-16-be"
+ENCODINGS = "utf-8", "utf-8", "utf-8-sig", "latin-1"
+# The edits change or delete these lines.  They also extend a section that ends behind a key, and
+# leave the comment behind the brace of a deleted node.
+EDITED = re.compile(rb"^[^#]*(token|debug|config_version|two_node|_votes|witness|:.*\})"
+                    rb"|^[^#}]*# end", re.I)
 os.environ["RES_OPTIONS"] = "attempts:0"
 
 
@@ -89,6 +94,14 @@ def daemon_keys(path):
     return done.stdout.decode(errors="surrogateescape") if done.returncode == 0 else None
 
 
+def is_part(lesser, greater):
+    """Whether the second file has all other lines of the first, in the same order."""
+    lines = iter(greater.split(b"\n"))
+    *whole, last = lesser.split(b"\n")
+    return all(line in lines for line in whole if not EDITED.search(line)) and (
+        EDITED.search(last) or any(line.startswith(last) for line in lines))
+
+
 def faults(data, directory):
     """Returns None if the daemon does not accept the file.  It is behind a symbolic link."""
     here, real = Here(directory), Path(directory, "real")
@@ -106,6 +119,10 @@ def faults(data, directory):
             here.agent.text_write(result.text, 0o644, file.text)
             assert here.agent.file.is_symlink() and here.agent.file_before.read_bytes() == data
             assert Settings(here, "", daemon_keys(real)).all == result.all
+            pair = data, real.read_bytes()
+            deletes = edit is node_remove or (edit is device_add_and_remove and file.has_device)
+            if not is_part(*reversed(pair) if deletes else pair):
+                found.append(f"{edit.__name__}: Other bytes have changed.")
         except Failure as error:
             found += [f"{edit.__name__}: {error}"] * (not REFUSED.search(str(error)))
     return found
@@ -116,7 +133,8 @@ def lines_make(rng, items, depth, blank):
     for name, value in items:
         name = rng.choice([name] * 6 + [name.upper(), name.title()])
         if rng.random() < 0.15:
-            yield rng.choice(["", "# f\xfcnf {", f"{blank}# node }}", f"#{name}: 1"])
+            noise = rng.randbytes(40).replace(b"\n", b"\0").decode("ascii", "surrogateescape")
+            yield rng.choice(["", "# f\xfcnf {", f"{blank}# node }}", f"#{name}: 1", f"#{noise}"])
         if not isinstance(value, list):
             behind = rng.choice(["", "", " ", " # why" * isinstance(value, int)])
             yield f"{blank * depth}{name}{rng.choice([': ', ':', ' : '])}{value}{behind}"
@@ -145,10 +163,11 @@ def generated(rng):
                 *some(("logging", [("debug", "off")]), ("totem", [("netmtu", 1400)]))]
     cut = rng.choice([count, count, count, 1, 0])
     sections += [("nodelist", part) for part in (nodes[:cut], nodes[cut:]) if part and cut]
-    end = rng.choice(["\n", "\n", "\r\n", "\r"])
+    end = rng.choice(["\n", "\n", "\r\n"])
     lines = lines_make(rng, rng.sample(sections, len(sections)), 0,
                        rng.choice(["\t", "  ", "", "\xa0"]))
-    return (end.join(lines) + rng.choice([end, ""])).encode(rng.choice(ENCODINGS))
+    return (end.join(lines) + rng.choice([end, ""])).encode(rng.choice(ENCODINGS),
+                                                            "surrogateescape")
 
 
 def main(count=40, seed=1):

@@ -22,11 +22,11 @@ from typing import Any, Callable, Iterator, Mapping
 from .. import Failure, Places
 from ..common import probe
 from ..common.checks import Check, Refusal, old_version_refusal
-from ..common.edit import COMMENT, Text
+from ..common.edit import Text
 from ..common.programs import command
 from ..common.protocol import SILENCE_S
 from . import versions
-from .files import Owner, file_read, file_write, owner_of, text_bytes, text_read
+from .files import Owner, file_read, file_write, owner_of, text_read, text_write
 
 LOCK_PATIENCE_S = 5
 Requests = Mapping[str, Callable[..., Any]]
@@ -59,7 +59,7 @@ def _key_file_taken(content: str) -> tuple[str, str] | None:
     with suppress(Failure):
         text = Text(content)
         for item in text.find("totem.keyfile")[-1:]:
-            path = COMMENT.sub("", text.value(item)).strip("\"'")
+            path = text.bare_value(item)
             if not os.path.exists(os.path.join("/", path)):
                 text.assign("totem.keyfile", None)
                 return text.text, path
@@ -198,9 +198,8 @@ class Agent:
                       done.stdout)
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
-        old = file_read(self.file) or file_read(self.file_before) or b""
-        for path, content in (self.file_before, before), (self.file, text):
-            file_write(path, None if content is None else text_bytes(content, old), mode)
+        text_write(self.file_before, before, mode)
+        text_write(self.file, text, mode)
 
     def key_read(self, path: str | None) -> str | None:
         data = file_read(self.directory / (path or "authkey"))

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import os
-from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -68,24 +67,11 @@ def file_write(path: Path, data: bytes | None, mode: int, owner: Owner | None = 
         raise Failure(f"{path} cannot be changed: {error.strerror}.") from None
 
 
-def _utf_16(data: bytes) -> str | None:
-    """Returns the encoding if the daemon takes the file for UTF-16."""
-    if data[:2] == b"\xff\xfe" or (data[1:2] == b"\0" and data[0]):
-        return "utf-16-le"
-    return "utf-16-be" if data[:1] == b"\0" or data[:2] == b"\xfe\xff" else None
-
-
 def text_read(path: Path) -> str | None:
+    """Bytes that are not UTF-8 are kept, so that text_write() restores them."""
     data = file_read(path)
-    if data and (encoding := _utf_16(data)):
-        return data.decode(encoding, "replace")
-    return None if data is None else data.decode(errors="surrogateescape")
+    return None if data is None else data.decode("utf-8", "surrogateescape")
 
 
-def text_bytes(text: str, old: bytes) -> bytes:
-    """A file keeps its encoding, if the daemon can read the text in it."""
-    if encoding := _utf_16(old):
-        with suppress(UnicodeError):
-            if _utf_16(data := text.encode(encoding)) == encoding:
-                return data
-    return text.encode(errors="surrogateescape")
+def text_write(path: Path, text: str | None, mode: int) -> None:
+    file_write(path, None if text is None else text.encode("utf-8", "surrogateescape"), mode)

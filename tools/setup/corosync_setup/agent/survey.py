@@ -23,7 +23,7 @@ from typing import Any, Callable
 from .. import Failure
 from ..common import delays, probe, remarks
 from ..common.constants import STATE_DIRECTORY
-from ..common.edit import COMMENT, Text
+from ..common.edit import Text
 from ..common.programs import must
 from ..common.protocol import NOT_INSTALLED, SURVEY_MARK, UNREADABLE
 from ..common.questions import FIRST, PID, QUESTIONS, Method, When
@@ -99,7 +99,7 @@ class Survey:
         with suppress(Failure):
             text = Text(self.text)
             for item in text.find("system.state_dir"):
-                path = COMMENT.sub("", text.value(item)).strip("\"'")
+                path = text.bare_value(item)
         with suppress(OSError, ValueError):
             disk = os.statvfs(path)
             lacks_inodes = disk.f_files > 0 and disk.f_ffree == 0

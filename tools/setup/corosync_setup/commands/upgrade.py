@@ -15,7 +15,7 @@ from typing import Iterable
 from .. import Failure
 from ..cluster import Cluster, node_names
 from ..common.checks import old_version_refusal
-from ..common.edit import COMMENT, Text
+from ..common.edit import Text
 from ..host import Host, call_all
 from ..options import Commands, Options
 from ..reach import reach_all
@@ -35,7 +35,7 @@ def _too_old(hosts: list[Host]) -> list[str]:
 def _nodes_written(local: Host) -> list[Node]:
     """Reads the node list without the daemon, which is too old to ask.  The ids are positions."""
     text = Text(local.text or "")
-    written = [{item.name.lower(): COMMENT.sub("", text.value(item)).strip("\"'")
+    written = [{item.name.lower(): text.bare_value(item)
                 for item in section.items if re.fullmatch(r"name|ring\d_addr", item.name, re.I)}
                for section in text.find("nodelist.node")]
     if not any(written):

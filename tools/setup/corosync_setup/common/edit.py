@@ -12,8 +12,10 @@ from dataclasses import dataclass, field
 
 from .. import Failure
 
+# These are the daemon's blanks and quotes.  The lone byte 0xA0 is a blank for Corosync 3.
 BLANKS = (" \t\r\v\f\xa0\u202f\u2060\u3000\ufeff\udca0"
           + "".join(map(chr, range(0x2000, 0x200c))))
+QUOTES = "\"'`\xab\xbb" + "".join(map(chr, range(0x2018, 0x2020)))
 BLANK = f"[{BLANKS}]"
 NAME = f"([^{BLANKS}:{{}}#;]+){BLANK}*"
 GAP = re.compile(f"[{BLANKS};]*")
@@ -42,9 +44,10 @@ class Item:
 
 class Text:
     def __init__(self, text: str) -> None:
+        if "\0" in COMMENT.sub("", text):
+            raise Failure("corosync.conf has a zero byte. If the file is UTF-16, save it as UTF-8.")
         self.text = text
-        self.separator = "\n" if "\n" in text or "\r" not in text else "\r"
-        self.newline = "\r\n" if "\r\n" in text else self.separator
+        self.newline = "\r\n" if "\r\n" in text else "\n"
 
     def _line_scan(self, at: int, end: int, stack: list[Item]) -> None:
         text, inner = self.text, False
@@ -76,7 +79,7 @@ class Text:
             inner = True
 
     def _line(self, at: int) -> int:
-        return self.text.count(self.separator, 0, at) + 1
+        return self.text.count("\n", 0, at) + 1
 
     def line(self, path: str) -> int:
         """Returns the line of a key, or else that of the nearest section around it."""
@@ -87,7 +90,7 @@ class Text:
         """Returns the items with a dotted name, in the order of the file."""
         items, at = [Item("", 0)], 0
         stack = items[:]
-        for line in self.text.split(self.separator):
+        for line in self.text.split("\n"):
             self._line_scan(at, at + len(line), stack)
             at += len(line) + 1
         outer = ""
@@ -104,16 +107,19 @@ class Text:
     def value(self, item: Item) -> str:
         return self.text[item.inside:item.end]
 
+    def bare_value(self, item: Item) -> str:
+        """Returns the value without a comment and without quotes."""
+        return COMMENT.sub("", self.value(item)).strip(BLANKS + QUOTES)
+
     def _label(self, section: Item) -> str:
-        return next((self.value(item).partition("#")[0].strip(BLANKS + "\"'").lower()
-                     for item in section.items
+        return next((self.bare_value(item).lower() for item in section.items
                      if item.name.lower() in LABELS[section.name.lower()]), "0")
 
     def _section_make(self, path: str) -> None:
         outer, _, name = path.rpartition(".")
         parent, _, kind = outer.rpartition(".")
         if not outer:
-            end = "" if self.text.endswith(self.separator) else self.newline
+            end = "" if self.text.endswith("\n") else self.newline
             self.text += end + self.newline.join(["", f"{name} {{", "}", ""])
         elif kind not in LABELS:
             self.append(outer, [f"{name} {{", "}"])
@@ -125,7 +131,7 @@ class Text:
 
     def _indentation(self, at: int) -> str | None:
         """Returns None if something else is before that place on its line."""
-        before = self.text[self.text.rfind(self.separator, 0, at) + 1:at]
+        before = self.text[self.text.rfind("\n", 0, at) + 1:at]
         return None if before.strip(BLANKS) else before
 
     def append(self, path: str, lines: list[str]) -> None:
@@ -136,7 +142,7 @@ class Text:
         if section is None:
             raise Failure(f"Line {self.line(path)} of corosync.conf has no section {path}.")
         outer = self._indentation(section.inside)
-        line = self.text[self.text.rfind(self.separator, 0, section.inside) + 1:section.inside]
+        line = self.text[self.text.rfind("\n", 0, section.inside) + 1:section.inside]
         if outer is None and "{" not in line and line.count(": ") == 1:
             # The brace follows a single key, behind which no section could stand.
             self._replace(section.inside, section.inside, self.newline)
@@ -156,7 +162,7 @@ class Text:
     def delete(self, item: Item) -> None:
         start, end = item.start, item.end
         before = self._indentation(start)
-        rest = self.text[end:].partition(self.separator)[0]
+        rest = self.text[end:].partition("\n")[0]
         if before is not None and not rest.strip(BLANKS + ";"):
             start, end = start - len(before), end + len(rest) + 1
         elif rest.lstrip(BLANKS).startswith(";"):
