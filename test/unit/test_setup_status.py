@@ -18,7 +18,7 @@ import unittest
 from contextlib import redirect_stdout
 from pathlib import Path
 from subprocess import CompletedProcess, TimeoutExpired
-from typing import Any, Optional
+from typing import Any
 from unittest.mock import Mock, patch
 from xml.etree import ElementTree
 
@@ -40,7 +40,7 @@ WITNESS = {settings.WITNESS: "/w", settings.WITNESS_ID: "1" * 10 + fallback.witn
 TESTED = {"starts": True, "silence_ms": 4500, "excluded_ms": 4750, "reports": [], "changes": {}}
 STOPPED = {"pacemaker": (0, "LoadState=loaded ActiveState=inactive")}
 # The exit status and the output, by a part of the command line.  None: the program hangs.
-Programs = dict[str, Optional[tuple[int, str]]]
+Programs = dict[str, tuple[int, str] | None]
 
 
 def crm_config(options: dict[str, str]) -> str:

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """This program as one file.  Its agent travels to each host, so all have the same version."""
-from __future__ import annotations
-
 import base64
 import functools
 import importlib.util

@@ -5,8 +5,6 @@
 Another address of that host would only repeat the failure, and sshd may then refuse this machine
 for a while (PerSourcePenalties).
 """
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

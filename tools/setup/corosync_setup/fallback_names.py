@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The choice of addresses where no daemon prints it, as in a switch.  This copy is frozen."""
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from ipaddress import ip_address

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The answers of one host to the survey, and what they mean."""
-from __future__ import annotations
-
 import json
 import re
 from contextlib import suppress

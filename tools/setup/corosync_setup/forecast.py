@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Questions about quorum, which the daemon answers through corosync-quorumtool --predict."""
-from __future__ import annotations
-
 from typing import Callable, Iterable
 
 from .common.quorum import Answer

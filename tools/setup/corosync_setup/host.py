@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The connection to the agent on one host."""
-from __future__ import annotations
-
 import atexit
 import json
 import math

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Checks that all daemons take the same address for each host name of the node list."""
-from __future__ import annotations
-
 from typing import Collection, Mapping
 
 from . import Failure

@@ -5,8 +5,6 @@
 Programs remember nodes by their ids, so none is given twice.  The number has a file of its own,
 because other tools rewrite corosync.conf.  It travels like a key, which all agents can do.
 """
-from __future__ import annotations
-
 import re
 
 from . import Failure

@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Finds the addresses to write into a file."""
-from __future__ import annotations
-
 import re
 from ipaddress import IPv4Network, IPv6Network, ip_address
-from typing import Iterable, Union
+from typing import Iterable
 
 from . import Failure
 from .common import probe
@@ -13,7 +11,7 @@ from .common.edit import Text
 from .host import Host
 from .settings import Node, Settings
 
-Network = Union[IPv4Network, IPv6Network]
+Network = IPv4Network | IPv6Network
 FAR_AWAY = "203.0.113.1"    # reserved for documentation, so only a default route leads there
 
 

@@ -6,8 +6,6 @@ Pacemaker's configuration (the CIB) can fence other machines, or replace that of
 Stored voters can replace the cluster's, and the note of a loose witness would get that witness
 erased.  Promises and ring numbers stay, because they only make the daemon careful.
 """
-from __future__ import annotations
-
 from .common.checks import Check, Refusal, offer
 from .common.cib import CIB, Cib
 from .common.witness import NOTE_FILE

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Tests the paths that the daemons would use, with datagrams."""
-from __future__ import annotations
-
 import secrets
 from typing import Collection, Mapping, NamedTuple
 

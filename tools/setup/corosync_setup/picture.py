@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Makes the judge's picture from the findings of the hosts."""
-from __future__ import annotations
-
 import shlex
 from dataclasses import replace
 from typing import Iterator, Mapping

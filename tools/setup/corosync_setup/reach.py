@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Connects to all nodes at the same time, so that those which are down cost one wait together."""
-from __future__ import annotations
-
 import math
 import os
 import time

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The actions that change hosts.  Each prints a line, and notes how it is taken back."""
-from __future__ import annotations
-
 import signal
 import sys
 from contextlib import suppress

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Copies the files of uidgid.d, which name the users who may connect to the daemon."""
-from __future__ import annotations
-
 from .common.constants import UIDGID
 from .host import Host
 from .run import Run, say

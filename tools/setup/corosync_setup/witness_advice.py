@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """What should change in Pacemaker's configuration when a witness comes or goes."""
-from __future__ import annotations
-
 import re
 from typing import Iterator
 from xml.etree.ElementTree import Element, tostring

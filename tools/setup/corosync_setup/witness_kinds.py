@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The kinds of storage on which a witness is known to stall after the death of a node."""
-from __future__ import annotations
-
 from .host import Host
 from .run import say
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The lock, the configuration and the daemon of a host."""
-from __future__ import annotations
-
 import fcntl
 import functools
 import json

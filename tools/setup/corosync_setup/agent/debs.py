@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Collects both sets of Debian packages on a node.  Nothing is installed here."""
-from __future__ import annotations
-
 import hashlib
 import re
 import shutil

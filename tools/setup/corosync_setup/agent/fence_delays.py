@@ -4,8 +4,6 @@
 
 The agent reads them, because the configuration has passwords and must not leave its host.
 """
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from subprocess import CompletedProcess

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads the state and the times of Pacemaker and sbd."""
-from __future__ import annotations
-
 import os
 import re
 import struct

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads and replaces the files of a host."""
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import NamedTuple

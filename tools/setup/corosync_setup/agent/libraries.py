@@ -5,8 +5,6 @@
 A library works only with the daemon of its own implementation, and a process keeps it when the
 package is replaced.  The files of both have the same names, but only Corosync 3 links libqb.
 """
-from __future__ import annotations
-
 import os
 import re
 from contextlib import suppress

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads the configuration that the running daemon of this host has loaded."""
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from pathlib import Path

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The requests for Pacemaker's maintenance during a switch."""
-from __future__ import annotations
-
 import re
 import tempfile
 from xml.etree import ElementTree

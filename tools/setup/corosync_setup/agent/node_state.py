@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Writes and deletes the record of a node in the CIB.  services/node_state.py says why."""
-from __future__ import annotations
-
 import os
 import subprocess
 from contextlib import suppress

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Finds a node's obstacles to a switch.  Each reason is a text that also says what to do."""
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from pathlib import Path

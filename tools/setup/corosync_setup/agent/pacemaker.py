@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Queries and controls the Pacemaker of a host."""
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads and replaces the key with which Pacemaker connects to remote nodes."""
-from __future__ import annotations
-
 import grp
 import os
 import re

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads and sets aside the files that a machine keeps from an earlier cluster."""
-from __future__ import annotations
-
 import functools
 import os
 import shutil

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Datagrams that test the ports of a cluster."""
-from __future__ import annotations
-
 import array
 import errno
 import select

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The service corosync-qdevice of a host, and its certificates."""
-from __future__ import annotations
-
 import re
 import shutil
 import socket

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Asks the daemon about a file."""
-from __future__ import annotations
-
 import json
 from subprocess import CompletedProcess
 from typing import Callable

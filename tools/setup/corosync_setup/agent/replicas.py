@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Finds the replica groups of a host, and the units of their programs."""
-from __future__ import annotations
-
 import json
 import re
 import shutil

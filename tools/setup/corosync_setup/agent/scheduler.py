@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Asks Pacemaker's scheduler where the resources would run after nodes have shut down."""
-from __future__ import annotations
-
 import itertools
 import re
 import subprocess

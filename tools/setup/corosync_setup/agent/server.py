@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Answers the requests of the command.  The agent ends with its standard input."""
-from __future__ import annotations
-
 import inspect
 import json
 import os

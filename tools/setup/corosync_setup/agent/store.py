@@ -6,8 +6,6 @@ A daemon works only with the libraries and tools of its own side, and dpkg is sl
 are diverted while dpkg works, and stay as they are.  `place` exchanges them within milliseconds, in
 either direction, and `release` gives them back to dpkg.  Each function may be repeated.
 """
-from __future__ import annotations
-
 import atexit
 import base64
 import json

@@ -4,8 +4,6 @@
 
 Each finding is a line of its own, so a program that hangs holds up no other one.
 """
-from __future__ import annotations
-
 import binascii
 import functools
 import hashlib

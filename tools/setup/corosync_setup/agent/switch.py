@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The agent's part of a switch: the daemon, and the services that use it."""
-from __future__ import annotations
-
 import functools
 import json
 import os

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads, tests and writes the files of uidgid.d."""
-from __future__ import annotations
-
 import functools
 import stat
 import tempfile

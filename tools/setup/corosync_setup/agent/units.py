@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Queries and starts corosync's systemd unit, and the units that depend on it."""
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

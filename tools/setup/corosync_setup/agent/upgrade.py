@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Installs newer packages while the old daemon runs."""
-from __future__ import annotations
-
 import atexit
 import base64
 import os

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Finds a daemon that is too old for one ring with this version."""
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 

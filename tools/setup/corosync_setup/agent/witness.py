@@ -5,8 +5,6 @@
 A witness is loose while it exists and no corosync.conf names it.  A note on the host lists those
 of this cluster, so that a second run can erase what an interrupted one has left.
 """
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The requests about Pacemaker's resources and replica groups."""
-from __future__ import annotations
-
 import subprocess
 from typing import Any
 

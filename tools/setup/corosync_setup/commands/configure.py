@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The commands set and link, which change keys in all files and reload."""
-from __future__ import annotations
-
 import argparse
 import ipaddress
 import re
 import secrets
-from typing import Callable, Mapping, Optional
+from typing import Callable, Mapping
 
 from .. import Failure, network, options as kinds
 from ..cluster import Cluster, changes_show, equal_check, keys_read
@@ -36,7 +34,7 @@ RESERVED = {
     r"quorum\.witness(_id)?": "Use 'corosync-setup witness'.",
     r"uidgid\..*": "Put a file into uidgid.d on a node, and run 'corosync-setup sync --from NODE'.",
 }
-Changes = Callable[[Settings], Mapping[str, Optional[str]]]
+Changes = Callable[[Settings], Mapping[str, str | None]]
 
 
 def assignment(word: str) -> tuple[str, str | None]:

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Says what a change of the settings does to the cluster."""
-from __future__ import annotations
-
 from typing import Iterator
 
 from ..settings import Settings

@@ -5,8 +5,6 @@
 The votes of a device are expected from the reload on, and corosync-qdevice can start only after
 it.  So both commands demand that the running nodes have quorum without the device.
 """
-from __future__ import annotations
-
 import argparse
 import re
 from typing import Callable

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The command remove --dissolve."""
-from __future__ import annotations
-
 from .. import Failure, past
 from ..cluster import Cluster, node_names
 from ..common.checks import Check, Refusal, offer

@@ -5,8 +5,6 @@
 Each one works out the state that it wants, and does only the steps that are missing.  So a second
 run completes an interrupted one without a journal.
 """
-from __future__ import annotations
-
 import secrets
 import socket
 import time

@@ -4,8 +4,6 @@
 
 No option overrides an obstacle, because the addition is complete without this step.
 """
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Iterator
 

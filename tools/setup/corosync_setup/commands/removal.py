@@ -5,8 +5,6 @@
 The node has left by then, so nothing is rolled back but an unfinished change of the key.  A step
 is omitted only if an earlier failure makes it unsafe.
 """
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from .. import Failure, past

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The command restart."""
-from __future__ import annotations
-
 from typing import Callable
 
 from .. import Failure

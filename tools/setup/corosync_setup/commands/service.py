@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The commands stop and start, for the maintenance of nodes."""
-from __future__ import annotations
-
 from contextlib import contextmanager
 from typing import Iterator
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The command sync, which brings the file and the key to nodes that have missed a change."""
-from __future__ import annotations
-
 from .. import Failure, ids, network, past, uidgid
 from ..cluster import Cluster, changes_show, keys_read, node_names, survey
 from ..common.checks import Check, Refusal

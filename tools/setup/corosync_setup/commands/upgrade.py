@@ -5,8 +5,6 @@
 A node gets its packages while the old daemon runs, and then restarts.  So a failed installation
 takes no node out of the cluster.  A version before 0.6.0 is replaced only in a stopped cluster.
 """
-from __future__ import annotations
-
 import re
 import socket
 from pathlib import Path

@@ -4,8 +4,6 @@
 
 A witness is tested before any file names it, and erased only when no daemon uses it any more.
 """
-from __future__ import annotations
-
 import argparse
 import secrets
 

@@ -4,8 +4,6 @@
 
 Scripts pass the names to --accept, so a released name never changes.
 """
-from __future__ import annotations
-
 from contextlib import contextmanager
 from enum import Enum, unique
 from typing import Iterator

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The files, keys and programs that both the command and its agent name."""
-from __future__ import annotations
-
 IDS_FILE = "highest-nodeid"
 QDEVICE = "corosync-qdevice"
 AUTHORITY = "qnetd-cacert.crt"

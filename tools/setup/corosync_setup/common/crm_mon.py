@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads the XML of crm_mon.  Nothing here has input or output."""
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Collection, Iterator
 from xml.etree.ElementTree import Element

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Tells the administrator at once what a command waits for, even if it can still succeed."""
-from __future__ import annotations
-
 import os
 import socket
 from contextlib import suppress

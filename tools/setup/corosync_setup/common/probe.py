@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Name lookups, and the addresses of this machine."""
-from __future__ import annotations
-
 import ipaddress
 import re
 import socket

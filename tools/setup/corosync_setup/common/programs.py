@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Runs programs on this machine."""
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The lines and the timeouts between the command and its agent."""
-from __future__ import annotations
-
 import json
 from typing import Any
 

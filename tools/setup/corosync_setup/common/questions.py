@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The questions of the survey.  The agent asks them, and the command reads the answers."""
-from __future__ import annotations
-
 import json
 import re
 from contextlib import suppress

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The two sets of packages between which a cluster can switch."""
-from __future__ import annotations
-
 OURS, THEIRS = "executive", "distribution"
 OTHER = {OURS: THEIRS, THEIRS: OURS}
 TITLES = {OURS: "the cluster executive", THEIRS: "the distribution's corosync"}

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The one loop in which all steps wait."""
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from typing import Callable, NamedTuple

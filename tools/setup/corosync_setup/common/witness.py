@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The names that belong to a witness, and the advice for one that was not erased."""
-from __future__ import annotations
-
 TOOL = "corosync-witness"
 KEYS = "runtime.votequorum.witness."
 NOTE_FILE = "loose-witness"

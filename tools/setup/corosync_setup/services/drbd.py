@@ -5,8 +5,6 @@
 Pacemaker's forecast cannot do that, because DRBD's agent gives a promotion score to an incomplete
 disk as long as that is connected to a complete one.
 """
-from __future__ import annotations
-
 import functools
 from typing import Iterator
 from xml.etree.ElementTree import Element

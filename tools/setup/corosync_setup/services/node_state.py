@@ -10,8 +10,6 @@ state is then fenced.  After an interrupted add, that would hit a node that cann
 The state alone is not enough.  A member that adds the node to the configuration at its start can
 get the newest CIB, and its empty status section then replaces that of the cluster.
 """
-from __future__ import annotations
-
 from contextlib import contextmanager, suppress
 from typing import Iterator, Mapping
 

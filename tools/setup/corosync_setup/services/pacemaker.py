@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Queries and controls Pacemaker for the commands."""
-from __future__ import annotations
-
 import shlex
 import time
 from typing import Any, Callable, Collection

@@ -5,8 +5,6 @@
 Debian generates a different key on each machine.  If a connection moves to a node with another
 key, it fails, and Pacemaker fences the remote node.
 """
-from __future__ import annotations
-
 from ..host import Host, call_all
 from ..run import Run, names, say
 

@@ -5,8 +5,6 @@
 All nodes have the same database of certificates.  So a new node gets it from another one, and
 needs no login on the host of corosync-qnetd.
 """
-from __future__ import annotations
-
 from base64 import b64decode
 from typing import Collection, Container
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The host of corosync-qnetd.  It needs neither this package nor Python, so it gets no agent."""
-from __future__ import annotations
-
 import re
 import shlex
 import subprocess

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The state of corosync's systemd unit, and of the units that depend on it."""
-from __future__ import annotations
-
 from contextlib import contextmanager
 from typing import Iterable, Iterator
 

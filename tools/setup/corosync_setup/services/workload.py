@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Protects what runs on top of the cluster: Pacemaker's resources and replica groups."""
-from __future__ import annotations
-
 import functools
 import time
 from contextlib import contextmanager, suppress

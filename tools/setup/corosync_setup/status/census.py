@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Collects the surveys of all nodes.  Whatever can hang runs in a thread that nobody waits for."""
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The command status: one screen about the whole cluster, within a fixed time."""
-from __future__ import annotations
-
 import gc
 import json
 import os

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The screen of status --failover."""
-from __future__ import annotations
-
 import textwrap
 import time
 from typing import Iterator, Sequence

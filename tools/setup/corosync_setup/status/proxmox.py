@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Removes the advice that does not work on Proxmox, where most commands refuse."""
-from __future__ import annotations
-
 import re
 
 from ..common.checks import Check

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """What status mentions about one host without a change of its result."""
-from __future__ import annotations
-
 from ..findings import Findings
 from .unchecked import name_problems
 

@@ -5,8 +5,6 @@
 An answer that is late or unreadable is a problem, and nothing is concluded from it.  What the host
 can never answer is only a remark.
 """
-from __future__ import annotations
-
 import re
 
 from ..common import delays, probe

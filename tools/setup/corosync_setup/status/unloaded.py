@@ -4,8 +4,6 @@
 
 Any reload applies these files, for example one by configuration management.
 """
-from __future__ import annotations
-
 from typing import Callable
 
 from ..judge import Picture, weigh

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Judges the findings of all nodes.  The result is what status prints as JSON."""
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 from subprocess import TimeoutExpired

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The step Join: daemons start with the files on their disks."""
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Collection, Mapping
 

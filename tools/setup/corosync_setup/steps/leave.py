@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The step Leave: a daemon stops."""
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Collection, Mapping
 

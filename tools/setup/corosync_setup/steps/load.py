@@ -4,8 +4,6 @@
 
 It checks the whole difference between what they have loaded and the new files, whoever wrote it.
 """
-from __future__ import annotations
-
 import re
 import secrets
 import time

@@ -5,8 +5,6 @@
 The job stops the services that require corosync before it, and starts them afterwards.  So the
 node comes back whatever happens to the command.
 """
-from __future__ import annotations
-
 from .. import Failure
 from ..common.checks import Check
 from ..common.waiting import until

@@ -5,8 +5,6 @@
 The daemons assume that a device or node which the restored file lacks is off.  So nodes that miss
 the rollback could have a second quorum.
 """
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Collection, Mapping
 

@@ -5,8 +5,6 @@
 `Switch.reach` takes the nodes from any state to one side.  So the same steps serve both directions,
 the rollback, and the run after an interruption.
 """
-from __future__ import annotations
-
 import base64
 import math
 import signal

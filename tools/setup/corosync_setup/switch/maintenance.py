@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Takes Pacemaker through a restart on all nodes, while its resources keep running."""
-from __future__ import annotations
-
 from typing import Any
 from xml.etree import ElementTree
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Finds the obstacles to a switch in the CIB.  Each reason also says what to do."""
-from __future__ import annotations
-
 from typing import Iterator
 from xml.etree.ElementTree import Element
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Reads the packages that the command sends to the hosts."""
-from __future__ import annotations
-
 import base64
 from pathlib import Path
 
