@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The Python package.  pip or a distribution's package installs it, not "make install".
-EXTRA_DIST += python/LICENSE python/README.md python/build_wheel.py python/pyproject.toml \
+EXTRA_DIST += python/LICENSE python/README.md python/pyproject.toml \
 	python/corosync/__init__.py python/corosync/_machine.py python/corosync/_native.py \
 	python/corosync/_rings.py python/corosync/_source.py python/corosync/_worker.py \
 	python/corosync/_typing.py python/tests/compat.py python/corosync/_gevent.py \

@@ -60,18 +60,27 @@ git_install()
 	    git -C "$dir/repository" -c user.name=test -c user.email=test@localhost \
 	    -c commit.gpgsign=false commit -q -m python &&
 	    PIP_NO_INDEX=1 PIP_NO_CACHE_DIR=1 PIP_TARGET=$dir/cloned PYTHONPATH='' \
-	    sh -c "\"\$0\" -m pip $command" "$python" &&
+	    sh -c "\"\$0\" -m pip $command --no-build-isolation" "$builder" &&
 	    diff -r -x __pycache__ "$top/python/corosync" "$dir/cloned/corosync"
 }
 
-archive=$dir/$("$python" -c 'import build_wheel, sys; print(build_wheel.build_sdist(sys.argv[1]))' \
-    "$dir")
-tar -xOf "$archive" --wildcards '*/PKG-INFO' | grep -q '^Name: corosync$' ||
-	fail "the source archive has no PKG-INFO"
-if "$python" -m pip --version > /dev/null 2>&1; then
-	"$python" -m pip install --no-index --no-cache-dir --target "$dir/installed" "$archive" \
-	    > "$dir/out" 2>&1 || fail "pip" "$dir/out"
-	cmp "$top/LICENSE" "$dir"/installed/*.dist-info/LICENSE ||
+# setuptools writes into the source directory, so it gets a copy.
+archive_make()
+{
+	cp -R "$top/python" "$dir/source" && (cd "$dir/source" && "$builder" -c \
+	    'from setuptools import build_meta; build_meta.build_sdist("..")')
+}
+
+# Without a network, pip builds with the setuptools of its own interpreter.
+can_build() { "$1" -c 'import setuptools, wheel, pip' 2> /dev/null; }
+builder=$python
+can_build "$builder" || builder=/usr/bin/python3
+if can_build "$builder"; then
+	archive_make > "$dir/out" 2>&1 || fail "the source archive" "$dir/out"
+	PYTHONPATH='' "$builder" -m pip install --no-index --no-cache-dir --no-build-isolation \
+	    --target "$dir/installed" "$dir"/corosync-*.tar.gz > "$dir/out" 2>&1 ||
+		fail "pip" "$dir/out"
+	cmp "$top/LICENSE" "$(find "$dir"/installed/*.dist-info -name LICENSE)" ||
 		fail "the package has no licence"
 	(cd / && PYTHONPATH=$dir/installed "$python" -c 'import corosync, importlib.metadata as m
 assert corosync.__file__.startswith("'"$dir"'"), corosync.__file__
@@ -80,6 +89,6 @@ assert m.version("corosync")') || fail "the installed package"
 		git_install > "$dir/out" 2>&1 || fail "pip with a git URL" "$dir/out"
 	fi
 else
-	skip "the installation" "pip is not installed."
+	skip "the installation" "pip, setuptools or wheel is not installed."
 fi
 checks_end

@@ -20,7 +20,7 @@ for file in .clang-tidy .eslintrc.json .flake8 .shellcheckrc scripts/lint.accept
     python/pyproject.toml; do
 	cp "$top/$file" "$file" || exit 99
 done
-touch python/corosync/__init__.py python/build_wheel.py tools/setup/corosync_setup/__init__.py
+touch python/corosync/__init__.py tools/setup/corosync_setup/__init__.py
 echo 'const int good = 1;' > exec/good.c
 echo '# No file is exempt.' > scripts/lint.exempt
 
