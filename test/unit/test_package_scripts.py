@@ -377,6 +377,14 @@ class Installations(unittest.TestCase):
                     self.assertTrue(installs(), self.said)
                     self.assert_has(self.NEW)
 
+    def test_corosync_3_returns_in_the_order_of_the_switch(self):
+        self.system_make()
+        self.assertTrue(self.dpkg_installs(), self.said)
+        theirs = [self.package(name, "3.1.7-1", "", "postinst", "#!/bin/sh\n")
+                  for name in (*LIBRARIES, "corosync")]
+        self.assertTrue(self.succeeds(*self.dpkg, "--install", *theirs), self.said)
+        self.assert_has("3.1.7-1")
+
     def test_a_removed_version_does_not_count(self):
         self.system_make(TOO_OLD[-1])
         self.assertTrue(self.succeeds(*self.dpkg, "--remove", "corosync"))
