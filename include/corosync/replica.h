@@ -70,7 +70,7 @@ typedef enum {
 
 /* How the history began that the state belongs to. */
 typedef enum {
-	REPLICA_START_NONE = 0,		/* there is no state yet, or older replicas began it */
+	REPLICA_START_NONE = 0,		/* there is no state yet, or its start is not recorded */
 	REPLICA_START_FIRST = 1,	/* the nodes of the replicas have had no earlier state */
 	REPLICA_START_LOST = 2,		/* an earlier state was lost, and this one began empty */
 	REPLICA_START_OPERATOR = 3,	/* from a survivor or a backup */

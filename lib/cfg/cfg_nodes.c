@@ -103,29 +103,6 @@ node_find(const struct cfg_nodes *nodes, unsigned int nodeid)
 	return NULL;
 }
 
-/* A daemon without CFG_CALL_LINKS has only link 0. */
-static void
-links_derive(struct cfg_nodes *nodes, struct cfg_wire_range range)
-{
-	for (uint32_t i = range.first; i < range.first + range.count; i++) {
-		const struct cfg_wire_node *node = &nodes->node[i];
-		struct cfg_wire_link *link = &nodes->link[nodes->link_count++];
-
-		*link = (struct cfg_wire_link) { .round_trip_ns = node->round_trip_ns,
-		    .node_id = node->node_id, .mtu = node->mtu, .port = node->port };
-		if ((node->flags & CFG_WIRE_IGNORED) == 0)
-			link->flags |= CFG_WIRE_ENABLED;
-		if ((node->flags & CFG_WIRE_LINK_UP) != 0)
-			link->flags |= CFG_WIRE_CONNECTED | CFG_WIRE_RX_CONNECTED;
-		if ((node->flags & CFG_WIRE_MEMBER) != 0)
-			link->flags |= CFG_WIRE_TX_CONNECTED;
-		if ((node->flags & (CFG_WIRE_MEMBER | CFG_WIRE_LOCAL)) == CFG_WIRE_MEMBER)
-			link->flags |= CFG_WIRE_IN_USE;
-		memcpy(link->address, node->address, sizeof link->address);
-		memcpy(link->local_address, node->local_address, sizeof link->local_address);
-	}
-}
-
 /* Adds the links of the first nodes of the range, and takes these nodes out of it. */
 static cs_error_t
 links_page_get(struct client *client, struct cfg_wire_range *range, struct cfg_links_page *page,
@@ -179,10 +156,6 @@ cfg_links_get(corosync_cfg_handle_t handle, struct cfg_nodes *nodes,
 	while (error == CS_OK && range.count > 0)
 		error = links_page_get(session->client, &range, page, nodes);
 	client_free(page);
-	if (error == CS_ERR_NOT_SUPPORTED) {
-		links_derive(nodes, range);
-		return CS_OK;
-	}
 	/* A reload between the two calls can move the node to another index. */
 	if (error == CS_OK && only != NULL && nodes->link_count > 0
 	    && nodes->link[0].node_id != only->node_id)

@@ -135,13 +135,10 @@ corosync_cfg_reload_config(corosync_cfg_handle_t handle)
 	return order(handle, CFG_CALL_RELOAD, NULL, 0);
 }
 
-/* A daemon that does not know the call has no probes to skip. */
 cs_error_t
 corosync_cfg_reload_config_force(corosync_cfg_handle_t handle)
 {
-	const cs_error_t error = order(handle, CFG_CALL_RELOAD_FORCED, NULL, 0);
-
-	return error == CS_ERR_NOT_SUPPORTED ? corosync_cfg_reload_config(handle) : error;
+	return order(handle, CFG_CALL_RELOAD_FORCED, NULL, 0);
 }
 
 cs_error_t

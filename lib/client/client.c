@@ -182,8 +182,7 @@ client_hello(struct client *client, const char *service, bool data_rings)
 	client->to_daemon.size = hello.to_daemon_bytes;
 	client->to_client.size = hello.to_client_bytes;
 	client->head_bytes = ipc_map_bytes(hello.to_daemon_bytes, 0);
-	client->reserve_error = connect_memory(client->head_bytes + client->to_client.size,
-	    &client->memory_fd);
+	(void) connect_memory(client->head_bytes + client->to_client.size, &client->memory_fd);
 	return connect_begin(service, &hello, client->memory_fd, &client->fd);
 }
 
@@ -201,8 +200,7 @@ client_welcome(struct client *client)
 		client->memory_fd = memory_fd;
 	}
 	client_unlock();
-	/* An older daemon needs the reserve. */
-	return r == -EPROTO && client->reserve_error < 0 ? client->reserve_error : r;
+	return r;
 }
 
 static int

@@ -142,8 +142,6 @@ client_quieten(struct client *client)
 		return;
 	if (client->ahead != NULL || !ipc_ring_empty(&client->to_client))
 		return;
-	if (__atomic_load_n(&client->page->knows_armed_at, __ATOMIC_RELAXED) == 0)
-		return;
 	/* If the daemon rings at this moment, the change fails, and its byte is taken. */
 	before = __atomic_load_n(wish, __ATOMIC_SEQ_CST);
 	if (before == IPC_RUNG || !ipc_wish_change(wish, before, armed)) {
@@ -379,7 +377,7 @@ client_wait(struct client *client, int timeout_ms, int64_t deadline_ms)
 }
 
 /* The ring is looked at first, which saves a system call for most events.  In a callback the
- * descriptor tells nothing, because an older daemon keeps it readable for that event. */
+ * descriptor tells nothing, because it may still be readable for that event. */
 bool
 client_fd_is_ready(struct client *client)
 {

@@ -48,7 +48,6 @@ struct client {
 	bool data_rings;
 	bool inherited;			/* atomic; client_resume() has work to do */
 	int fd, memory_fd;
-	int reserve_error;		/* of creating memory in this process: 0 or -errno */
 	dev_t memory_dev;		/* of memory_fd, which the application may close */
 	_Alignas(8) ino_t memory_ino;	/* atomic; 0: not known yet */
 	bool fd_given;			/* atomic; client_fd() was called */

@@ -174,9 +174,8 @@ cmap_call_sum(const struct cmap_calls *calls, const char *key, int32_t term,
 
 	if (error != CS_OK)
 		return error;
-	/* An older daemon does not send the sum, so another client may change it meanwhile. */
 	if (len < sizeof reply.head)
-		return cmap_call_get(calls, key, ret_sum, sizeof reply.sum, &len, ret_type);
+		return CS_ERR_LIBRARY;
 	memcpy(ret_sum, reply.sum, sizeof reply.sum);
 	*ret_type = reply.head.type;
 	return CS_OK;

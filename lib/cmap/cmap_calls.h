@@ -25,8 +25,7 @@ cs_error_t cmap_call_fetch(const struct cmap_calls *calls, const char *key, char
 cs_error_t cmap_call_set(const struct cmap_calls *calls, const char *key, size_t prefix_len,
     const void *value, size_t len, uint32_t type);
 cs_error_t cmap_call_delete(const struct cmap_calls *calls, const char *key);
-/* Deletes all keys with this prefix or none of them.  CS_ERR_TOO_BIG: they are too many for that.
- * CS_ERR_NOT_SUPPORTED: the daemon is older than this call. */
+/* Deletes all keys with this prefix or none of them.  CS_ERR_TOO_BIG: they are too many. */
 cs_error_t cmap_call_delete_all(const struct cmap_calls *calls, const char *prefix);
 /* Creates an empty key, unless there are keys that begin with its first `prefix_len` characters:
  * CS_ERR_EXIST. */

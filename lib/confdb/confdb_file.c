@@ -62,9 +62,7 @@ confdb_reload(confdb_handle_t handle, int flush, char *error_text, size_t errbuf
 		text_copy(error_text, errbuf_len, (const char *) why.data);
 		client_free(why.data);
 	} else if (error != CS_OK) {
-		text_copy(error_text, errbuf_len, error == CS_ERR_NOT_SUPPORTED
-		    ? "this daemon reads its configuration file only when it starts"
-		    : cs_strerror(error));
+		text_copy(error_text, errbuf_len, cs_strerror(error));
 	}
 	return confdb_error(error);
 }

@@ -370,7 +370,7 @@ object_destroy(const struct confdb *confdb, const char *prefix)
 	confdb_object_split(prefix, &object, parent);
 	confdb_object_keep(confdb, parent, prefix);
 	error = cmap_call_delete_all(&confdb->calls, prefix);
-	if (error != CS_ERR_TOO_BIG && error != CS_ERR_NOT_SUPPORTED)
+	if (error != CS_ERR_TOO_BIG)
 		return error;
 	error = keys_visit(confdb, prefix, confdb_key_check);
 	return error != CS_OK ? error : keys_visit(confdb, prefix, key_delete);

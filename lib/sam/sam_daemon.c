@@ -39,7 +39,7 @@ lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
 		daemon->since_ns = now_ns;
 	if (was_there && daemon->lost_ns == 0)
 		daemon->lost_ns = now_ns;
-	daemon->welcome = daemon->heard = daemon->answers = false;
+	daemon->welcome = daemon->heard = false;
 	daemon->asked_ns = daemon->unsent_ns = 0;
 	daemon->ping = (struct sam_ping) { .timeout_ns = 0 };
 	daemon->next_ns = now_ns
@@ -91,20 +91,12 @@ outage_update(struct sam_daemon *daemon)
 		daemon->outage = false;
 }
 
-/* An older daemon answers no question.  It reports quorum when it has shown the first record. */
-static bool
-is_mute(const struct sam_daemon *daemon)
-{
-	return daemon->heard && !daemon->answers;
-}
-
 static void
 shown_take(struct sam_daemon *daemon, const struct client_record *record, uint64_t now_ns)
 {
 	struct sam_wire_shown shown;
 
 	memcpy(&shown, record->data, sizeof shown);
-	daemon->answers = true;
 	daemon->asked_ns = shown.question == daemon->question ? 0 : now_ns;
 }
 
@@ -200,7 +192,7 @@ sam_daemon_is_awaited(const struct sam_daemon *daemon, uint64_t now_ns)
 		return false;
 	if (daemon->client == NULL)
 		return daemon->next_ns == 0;
-	return daemon->asked_ns != 0 && now_ns < daemon->asked_ns + SAM_SHOW_NS && !is_mute(daemon);
+	return daemon->asked_ns != 0 && now_ns < daemon->asked_ns + SAM_SHOW_NS;
 }
 
 void
@@ -233,7 +225,7 @@ sam_daemon_has_answered(const struct sam_daemon *daemon)
 {
 	if (daemon->client == NULL)
 		return !daemon->outage;		/* It has refused the connection. */
-	return daemon->asked_ns == 0 || is_mute(daemon);
+	return daemon->asked_ns == 0;
 }
 
 uint64_t

@@ -127,7 +127,6 @@ struct sam_daemon {
 	bool outage_seen;		/* there was one since sam_daemon_forget_outages() */
 	uint32_t question;		/* the last one whether the keys show a record */
 	uint64_t asked_ns;		/* since when an answer is due; 0: none is */
-	bool answers;			/* it has answered a question; older daemons never do */
 	uint64_t unsent_ns;		/* when the last record did not fit; 0: it did */
 	bool ended;			/* nothing is supervised any more */
 	struct sam_ping ping;
@@ -143,8 +142,8 @@ bool sam_daemon_quorate(const struct sam_daemon *daemon);
 bool sam_daemon_confirms_quorum(const struct sam_daemon *daemon);
 /* Clears `outage_seen`, unless an outage lasts. */
 void sam_daemon_forget_outages(struct sam_daemon *daemon);
-/* Returns true if the daemon has answered the last question, has refused the connection, or is too
- * old to answer.  Returns false while an answer is due or the daemon cannot be reached. */
+/* Returns true if the daemon has answered the last question, or has refused the connection.
+ * Returns false while an answer is due or the daemon cannot be reached. */
 bool sam_daemon_has_answered(const struct sam_daemon *daemon);
 uint64_t sam_daemon_deadline(const struct sam_daemon *daemon);
 int sam_daemon_fd(const struct sam_daemon *daemon);	/* -1: none */

@@ -288,10 +288,9 @@ START_TEST(own_pauses_hide_no_hang)
 }
 END_TEST
 
-/* An older daemon would disconnect the supervisor for a ping. */
-START_TEST(pings_need_the_flag_and_a_new_daemon)
+START_TEST(pings_need_the_flag)
 {
-	connect_with(_i == 0 ? 0 : TIMEOUT_MS, /* needed= */ _i == 0);
+	connect_with(TIMEOUT_MS, /* needed= */ false);
 	hangs = true;
 	ck_assert_uint_eq(quorate_ms(2 * TIMEOUT_MS), 2 * TIMEOUT_MS);
 	ck_assert_uint_eq(pings, 0);
@@ -373,7 +372,7 @@ main(void)
 	tcase_add_test(tcase, doubt_neither_stops_nor_starts);
 	tcase_add_loop_test(tcase, own_pause_asks_again, 0, 4);
 	tcase_add_test(tcase, own_pauses_hide_no_hang);
-	tcase_add_loop_test(tcase, pings_need_the_flag_and_a_new_daemon, 0, 2);
+	tcase_add_test(tcase, pings_need_the_flag);
 	tcase_add_loop_test(tcase, restart_keeps_its_two_seconds, 0, 2);
 	tcase_add_loop_test(tcase, outage_lasts_until_quorum_is_reported, 0, 3);
 	tcase_add_loop_test(tcase, refusal_is_no_outage, 0, 2);

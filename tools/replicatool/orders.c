@@ -45,7 +45,7 @@ refusal_obey(const char *refusal)
 		fail("%s", refusal);
 }
 
-/* Older replicas do not name their user. */
+/* A replica that does not answer names no user. */
 static bool
 member_is_own(const struct member *member)
 {
@@ -144,15 +144,8 @@ group_fail(const struct group *group, const char *why)
 	fail("%s", why);
 }
 
-/* An older replica keeps an order when the tool leaves. */
-static const char *
-order_fate(const struct member *asked)
-{
-	if (asked->says[REPORT_MEMBERS_SERIAL] == 0)
-		return "The time is over. The replicas have the order, and may still carry it out.";
-	return "The time is over. The order lapses unless the replicas have begun to carry it out, "
-	    "so look at the status.";
-}
+static const char order_fate[] = "The time is over. The order lapses unless the replicas have "
+    "begun to carry it out, so look at the status.";
 
 static bool
 group_lags(const struct group *group)
@@ -194,7 +187,7 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 	while ((error = channel_survey(group)) != CS_OK || !is_done(group, asked)) {
 		if (error == CS_ERR_ACCESS || clock_now_ns() >= limit_ns) {
 			channel_require(error);
-			group_fail(group, asked != NULL ? order_fate(asked)
+			group_fail(group, asked != NULL ? order_fate
 			    : group->count == 0 ? "The time is over, and no such replica runs."
 			    : !options.any && group_lags(group) ? "The time is over, and a replica "
 			    "lags behind a majority."
@@ -263,7 +256,7 @@ forget_run(struct group *group, const char *unused)
 	(void) cmap_finalize(cmap);
 	patience_end();
 	if (begun != CMAP_BEGUN_NO)
-		fail("The daemon has kept the name. Versions up to 0.4.0 cannot remove one.");
+		fail("The daemon has kept the name. A replica may have started meanwhile.");
 	order_log(group, "this node to forget the name.");
 }
 

@@ -107,9 +107,9 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	if (chosen && choice_refusal(group, survivor) != NULL)
 		return choice_refusal(group, survivor);
 	MEMBERS_FOREACH(member, group)
-		if (chosen && member->says[REPORT_USER] == 0)
-			return refusal("The replica on node %" PRIu32 " is too old for --node, or "
-			    "does not answer. Upgrade or stop its program.", member->nodeid);
+		if (chosen && member->id == 0)
+			return refusal("The replica on node %" PRIu32 " does not answer, which "
+			    "--node needs. Try again, or stop its program.", member->nodeid);
 	if (force)
 		return NULL;
 	if (holder_refusal(group, newest) != NULL)
@@ -172,8 +172,8 @@ restore_outcome(const struct group *group, const struct member *taker)
 	}
 	if (goes_on)
 		return RESTORED_NOTHING;
-	return now == NULL && (majority_refusal(group) != NULL || taker->says[REPORT_USER] == 0
-	    || taker->says[REPORT_SETTLED] == 0) ? RESTORED_UNKNOWN : RESTORED_NOT_YET;
+	return now == NULL && (majority_refusal(group) != NULL || taker->says[REPORT_SETTLED] == 0)
+	    ? RESTORED_UNKNOWN : RESTORED_NOT_YET;
 }
 
 const struct member *

@@ -21,12 +21,12 @@
 #define CMAP_BEGUN_PREFIX	"replica.begun."
 enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
 /* If that key is set to a uint32 other than 0, this one has that number from then on, and until
- * then 0.  It names the history of the replica.  Older daemons ignore the number. */
+ * then 0.  It names the history of the replica. */
 #define CMAP_ORIGIN_PREFIX	"replica.origin."
 /* A uint8, which is 1 if a name may have been refused for lack of room.  Deletion resets it. */
 #define CMAP_OVERFLOW_KEY	"replica.overflow"
 /* Each client may set this key to a text, which goes to the log with the client's user.  A read
- * succeeds if the daemon knows the key. */
+ * succeeds, because the libraries of running programs may try that first. */
 #define CMAP_NOTE_KEY		"replica.note"
 #define CMAP_NOTE_BYTES		400u
 
@@ -41,7 +41,7 @@ enum cmap_wire_call {
 	CMAP_CALL_DELETE = 3,	/* -> cmap_wire_reply */
 	/* `argument`: what is added, as a signed number -> cmap_wire_reply.  `offset` 1: a binary
 	 * value of four bytes counts as a number, too.  A byte behind the key asks for the sum
-	 * -> cmap_wire_value, bytes.  Older daemons ignore both. */
+	 * -> cmap_wire_value, bytes. */
 	CMAP_CALL_ADD = 4,
 	/* The key is the prefix.  `argument`: entries wanted; then the last key that the client
 	 * has, or nothing -> cmap_wire_page, then cmap_wire_entry and its key each */

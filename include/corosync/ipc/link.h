@@ -16,8 +16,8 @@
  *
  * The daemon creates the memory, because SELinux lets confined programs map the daemon's memory but
  * not their own.  The client's memfd is the reserve, and is used when the welcome brings none.
- * That happens with an older daemon, which takes IPC_ASK_MEMORY for a doorbell; with an older
- * library, which does not send that byte; and when the daemon cannot create memory.
+ * That happens when the daemon cannot create memory, and with a running program whose library does
+ * not send IPC_ASK_MEMORY.
  *
  * A call is a record in the ring to the daemon, marked IPC_FUNCTION_CALL, so calls and data stay in
  * order.  IPC_CALL_RESERVE_BYTES of that ring are kept free for calls.
@@ -89,7 +89,7 @@ struct ipc_page {		/* the beginning of the memory */
 	uint32_t reply_len;
 	uint32_t reply_wish;		/* enum ipc_reply_wish */
 	uint32_t send_lock;		/* enum ipc_lock */
-	uint32_t knows_armed_at;	/* older daemons leave it at 0 */
+	uint32_t knows_armed_at;	/* always 1; libraries may read it before IPC_ARMED_AT */
 };
 _Static_assert(sizeof(struct ipc_page) <= IPC_PAGE_BYTES, "the page holds it");
 _Static_assert(sizeof(struct ipc_page) == 276, "same layout for 32 and 64 bits");

@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The messages between corosync-replicatool and replicas.  They travel in a process group of their
- * own, so the tool is never a member among the replicas, and older replicas never see it.  Each is
- * a head and data.  All numbers are little-endian words of 64 bits.
+ * own, so the tool is never a member among the replicas.  Each is a head and data.  All numbers
+ * are little-endian words of 64 bits.
  */
 #ifndef COROSYNC_IPC_OPERATOR_WIRE_H
 #define COROSYNC_IPC_OPERATOR_WIRE_H
@@ -33,7 +33,7 @@ enum operator_type {
 	/* The answer has the piece at `offset` of a snapshot that reaches `position` or further,
 	 * with its `position`, `serial` and `total`.  CS_ERR_TRY_AGAIN: it is being made, or with a
 	 * `total` of 1, other tools go first.  The offset 0 chooses the snapshot for this tool.
-	 * A `total` other than 0 in the question limits the piece, from version 0.5.0 on. */
+	 * A `total` other than 0 in the question limits the piece. */
 	OPERATOR_READ,
 	/* The piece at `offset` of a state of `total` bytes.  All pieces have one `serial`, and
 	 * the last one replaces the state of the group.  A `position` other than 0 is the
@@ -62,7 +62,7 @@ enum report {
 	REPORT_HOLDS,		/* it has left the others, and keeps its state for a backup */
 	REPORT_RIVALLED,	/* it waits for a choice between histories */
 	REPORT_SNAPSHOT_HANGS,
-	REPORT_MEMBERS_SERIAL,	/* grows with each change of the members; 0: an older replica */
+	REPORT_MEMBERS_SERIAL,	/* grows with each change of the members */
 	REPORT_NO_BACKUP,	/* it has got none, or the last one has lapsed without effect */
 	REPORT_LAGGING,		/* committed commands keep waiting for its program */
 	REPORT_BEHIND,		/* and a majority has applied them long before */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Replicas and their tool write to the log of the daemon, or to syslog if that is too old.
+ * Replicas and their tool write to the log of the daemon, or to syslog if that fails.
  */
 #ifndef COROSYNC_IPC_REPLICA_NOTE_H
 #define COROSYNC_IPC_REPLICA_NOTE_H
@@ -15,11 +15,9 @@ static inline void
 replica_note_write(cmap_handle_t cmap, const char *name, const char *text)
 {
 	char line[CMAP_NOTE_BYTES];
-	uint8_t known;
 
 	(void) snprintf(line, sizeof line, "Replicas \"%s\": %s", name, text);
-	if (cmap_get_uint8(cmap, CMAP_NOTE_KEY, &known) != CS_OK
-	    || cmap_set_string(cmap, CMAP_NOTE_KEY, line) != CS_OK)
+	if (cmap_set_string(cmap, CMAP_NOTE_KEY, line) != CS_OK)
 		syslog(LOG_WARNING, "%s", line);
 }
 

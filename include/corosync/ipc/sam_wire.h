@@ -58,7 +58,7 @@ struct sam_wire_shown {
 
 struct sam_wire_quorum {
 	uint32_t quorate;
-	uint32_t timeout_ms;	/* the failure timeout in force; 0 from an older daemon */
+	uint32_t timeout_ms;	/* the failure timeout in force */
 };
 
 struct sam_wire_pong {

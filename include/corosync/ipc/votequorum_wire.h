@@ -23,7 +23,7 @@ enum vq_wire_call {
 	VQ_CALL_DEVICE_RENAME = 8,	/* vq_wire_device, then the new name -> vq_wire_reply */
 	VQ_CALL_DEVICE_POLL = 9,	/* vq_wire_device; `value`: vote -> vq_wire_reply */
 	VQ_CALL_DEVICE_MASTER_WINS = 10, /* vq_wire_device; `value`: allowed? -> vq_wire_reply */
-	/* A string of steps -> vq_wire_prediction.  Up to 0.4.0 the reply is an error. */
+	/* A string of steps -> vq_wire_prediction. */
 	VQ_CALL_PREDICT = 11,
 };
 

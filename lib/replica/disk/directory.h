@@ -18,7 +18,7 @@ struct directory {
 	const char *path;		/* absolute */
 	int fd, mode;			/* of open() for the files */
 	struct private_fd locked;	/* the directory again */
-	void *lock;			/* the file that older replicas lock */
+	void *lock;			/* a mapping that keeps the lock of the file */
 	struct stat lock_status, root_status;
 	uint64_t birth;			/* differs in a copy; 0: the file system does not tell */
 	const char *denied;		/* the last file that it may not open; NULL: none */

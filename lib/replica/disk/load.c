@@ -44,7 +44,7 @@ piece_load(struct store *store, struct core *core, struct reader body)
 	return 0;
 }
 
-/* Older replicas write none. */
+/* A directory of version 0.2.0 has none. */
 static void
 annex_load(struct loading *loading, struct reader body)
 {

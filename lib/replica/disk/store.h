@@ -25,7 +25,7 @@ struct store_piece {			/* followed by bytes of the snapshot, padded to 8 */
 	uint64_t kind, index, total;
 };
 
-/* Older readers take an entry of this length for the end of a batch.  The annex follows it. */
+/* An entry of this length ends the entries of a batch.  The annex follows it. */
 #define STORE_ANNEX_LEN		(WIRE_BARRIER - 1)
 
 struct store_batch {			/* followed by the state, entries, and the state's annex */

@@ -15,7 +15,8 @@ struct node_mark {
 	cmap_handle_t cmap;
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	int begun;			/* its value at the start; -1: it is unknown */
-	bool overflows, has_history;	/* older daemons report neither */
+	bool overflows;			/* the daemon has had no room for some names */
+	bool has_history;		/* `history` could be read */
 	uint32_t history;		/* the last one that was read or set */
 	uint64_t limit_ns;		/* the end of the wait for the disk; 0: none yet */
 };
