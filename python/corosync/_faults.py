@@ -115,7 +115,7 @@ class Faults:
             self._clauses[name] = f"{name} has raised {_describe(failure)}"
 
     def stop(self, name: str) -> bool:
-        """Stop for that failure, without a release of the lead.  False: the library cannot."""
+        """Stop for that failure, without a release of the lead.  False: it is closed."""
         return self._hook_call("stop", f"The callback {self._clauses[name]}.")
 
     def reason_complete(self, reason: str) -> str:
@@ -134,9 +134,6 @@ class Faults:
         self._hook_call("warn", f"its callback {text}." if text else None)
 
     def _hook_call(self, name: str, text: str | None) -> bool:
-        try:
-            hook = getattr(_native.replica_hooks, name)
-        except AttributeError:      # The library is older than 0.6.0.
-            return False
+        hook = getattr(_native.replica_hooks, name)
         code = hook(self._handle, None if text is None else text.encode())
         return code in (CS_OK, CS_ERR_FAILED_OPERATION)     # It may have stopped earlier.

@@ -125,7 +125,6 @@ class Machine:
         """The SystemExit or KeyboardInterrupt of a callback, which an event loop passes on."""
         self._failure_is_logged = False
         self._halt: BaseException | None = None     # It has stopped the replica for good.
-        self._imitates_stop = False     # An older library cannot be told to stop.
         self._snapshot_failure: BaseException | None = None
         self._release_time = 0.0        # Until then the work of a failed leader may go on.
         self.owner = Owner(self.what)
@@ -175,6 +174,7 @@ class Machine:
     def _initialize(self, name: bytes) -> int:
         try:
             initialize = _native.replica.initialize_2
+            _ = _native.replica_hooks.stop      # the newest function that this package needs
         except OSError as error:
             raise NotSupportedError(
                 self.what, 19, "libcorosync_replica is not installed where the loader looks: name "
@@ -228,8 +228,7 @@ class Machine:
         self._faults.reports_read()
         code = _native.replica_quick.dispatch(self._handle, _native.DISPATCH_ALL)
         self.awaits_skip = self._seen[1] == ReplicaCause.COMMAND
-        has_ended = self.closed or self._imitates_stop
-        return (code == CS_OK or self.awaits_skip) and not has_ended
+        return (code == CS_OK or self.awaits_skip) and not self.closed
 
     def status(self) -> ReplicaStatus:
         """Return the status at this moment."""
@@ -345,11 +344,7 @@ class Machine:
         return error
 
     def _status_from(self, native: Any) -> ReplicaStatus:
-        """Add what only this package knows.  An older library does not know of a halt either."""
-        if self._halt is not None and (native.state != ReplicaState.STOPPED or native.cause != 0):
-            native = _native.ReplicaStatus.from_buffer_copy(native)
-            native.state, native.reason = ReplicaState.STOPPED, b"The replica has stopped."
-            native.cause = native.leader = native.leader_until_ns = 0
+        """Add what only this package knows."""
         if native.state == ReplicaState.STOPPED and not self.owner.is_parent():
             self._faults.reports_read()     # The first snapshot may have failed in a child.
         return status_from(native, self._faults.reason_complete(
@@ -408,19 +403,12 @@ class Machine:
             self._halt = failure
         if self._faults.stop(name):
             self._release_time = 0.0
-        elif not self._imitates_stop and not self.closed:
-            self._imitates_stop = True
-            _native.replica.resign(self._handle)
-            self.requests_abandon()
-            if (status := self._status_if_open()) is not None:
-                self._news_log(status)
-                self._status_report(status)
 
     def _release_prevent(self, longest: float) -> float:
         """Keep a failed leader's lease from ending early, and return the seconds of the wait.
 
         Waiting is preferred, because the others may still need the state of this replica.  If the
-        wait would exceed `longest` and the library can stop the replica, it is stopped instead.
+        wait would exceed `longest`, the replica is stopped instead.
         """
         rest = self._release_time - time.monotonic()
         if rest <= 0 or (rest > longest and self._faults.stop("changed")):

@@ -51,7 +51,7 @@ class ReplicaStart(IntEnum):
     """How the history began that the state belongs to."""
 
     NONE = 0
-    """There is no state yet, or older replicas began it."""
+    """There is no state yet, or its start is not recorded."""
     FIRST = 1
     """The nodes of the replicas have had no earlier state."""
     LOST = 2

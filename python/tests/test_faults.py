@@ -77,7 +77,7 @@ ENDS_LOOP = ("exit", "interrupt")
 class Case(unittest.TestCase):
     """A program with one replica.  Its callback `broken` fails whenever `condition` holds."""
 
-    kind, failure, library = "threads", "error", "new"
+    kind, failure = "threads", "error"
 
     def setUp(self):
         self.name = self.id().rpartition(".")[2]
@@ -193,8 +193,7 @@ class Case(unittest.TestCase):
         await self.until(lambda: self.cause(name) in self.replica.status.reason)
         await self.until(self.is_logged)
         await self.call("submit", b"", PATIENCE)
-        if self.library == "new":
-            await self.tool_until(self.cause(name), "status")
+        await self.tool_until(self.cause(name), "status")
 
     async def expect_health(self):
         await self.until(lambda: "callback" not in self.replica.status.reason)
@@ -349,13 +348,11 @@ async def loss_is_logged(case):
     case.assertEqual(case.statuses[-1].start, corosync.ReplicaStart.LOST)
 
 
-def cells_add(name, scene, failures, libraries=("new",), kinds=CLASSES, arguments=()):
+def cells_add(name, scene, failures, kinds=CLASSES, arguments=()):
     """Add a test for each combination."""
-    for cell in itertools.product(kinds, failures, libraries):
+    for cell in itertools.product(kinds, failures):
         def test(case, cell=cell):
-            case.kind, case.failure, case.library = cell
-            if case.library == "old":
-                enter(case, mock.patch.object(_native, "replica_hooks", object()))
+            case.kind, case.failure = cell
             case.play(scene, *arguments)
         setattr(Case, "_".join(("test", name, *cell)), test)
 
@@ -364,25 +361,27 @@ def cells_add(name, scene, failures, libraries=("new",), kinds=CLASSES, argument
 SAMPLE = ("error", "exit", "cancelled")
 cells_add("apply", apply_fails, FAILURES)
 cells_add("restore", restore_fails, FAILURES)
-cells_add("restore", restore_fails, ["error"], ["old"])
 cells_add("first_snapshot", first_snapshot_fails, FAILURES)
 cells_add("first_child", in_child(first_snapshot_fails), FAILURES)
 cells_add("snapshot", snapshot_fails, SAMPLE)
 cells_add("child", in_child(snapshot_fails), ["exit"])
 cells_add("digest", digest_fails, SAMPLE)
 cells_add("changed", changed_fails, FAILURES)
-cells_add("changed", changed_fails, SAMPLE, ["old"])
 cells_add("done", done_fails, FAILURES, kinds=["threads"])
-cells_add("done", done_fails, ["exit"], ["old"], ["threads"])
 cells_add("always", changed_always_fails, ["error"])
-cells_add("resign", lead_ends, ["exit"], ["new", "old"], arguments=["resign"])
+cells_add("resign", lead_ends, ["exit"], arguments=["resign"])
 cells_add("close", lead_ends, ["exit"], arguments=["close"])
-cells_add("quick_close", lead_ends, ["exit"], ["new", "old"], ["asyncio"], ["close", 1])
+cells_add("quick_close", lead_ends, ["exit"], ["asyncio"], ["close", 1])
 cells_add("loss", loss_is_logged, ["error"])
 
 
 class ArgumentsTest(unittest.TestCase):
-    """A callback that could never run is refused by the constructor."""
+    """The constructor refuses a library or a callback that could never work."""
+
+    def test_library_without_hooks(self):
+        with mock.patch.object(_native, "replica_hooks", object()):
+            with self.assertRaisesRegex(corosync.NotSupportedError, "older than this package"):
+                corosync.Replica("old", apply=print, snapshot=bytes, restore=print)
 
     def test_refusals(self):
         async def async_generator(*_):

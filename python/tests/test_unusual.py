@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Unusual programs that must keep working.  These tests also pass with the package of 0.4.0."""
+"""Unusual programs that must keep working."""
 
 from __future__ import annotations
 
@@ -81,15 +81,7 @@ class FuturesTest(unittest.TestCase):
 
 
 def run(loop, awaitable):
-    """Keep the loop awake, because 0.4.0 did not wake it from another thread."""
-    task = asyncio.ensure_future(awaitable, loop=loop)
-
-    async def poll():
-        while not task.done():
-            await asyncio.sleep(0.01)
-
-    loop.run_until_complete(asyncio.wait_for(poll(), PATIENCE))
-    return task.result()
+    return loop.run_until_complete(asyncio.wait_for(awaitable, PATIENCE))
 
 
 class LoopsTest(unittest.TestCase):
