@@ -17,7 +17,7 @@ import queue
 import sys
 import threading
 from collections.abc import Callable, Iterable
-from concurrent.futures import Future, InvalidStateError, TimeoutError as FutureTimeoutError
+from concurrent.futures import Future, InvalidStateError
 from typing import Any
 
 from ._faults import deferred_refuse
@@ -59,7 +59,7 @@ class CommandFuture(Future[Result]):
         # The wait comes first, because the command may have been applied just before reading().
         while not self._finished.wait(time_left(deadline, ANSWER_TIME)):
             if time_left(deadline) == 0:
-                raise FutureTimeoutError
+                raise TimeoutError
             if (error := self._owner.obstacle(refusal=refusal)) is not None:
                 raise error
         return self._exception

@@ -22,7 +22,7 @@ import threading
 import time
 import traceback
 from collections.abc import Callable
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple
 
 from . import _native
 from ._faults import Faults, async_refuse, callback_check, deferred_refuse, text_of
@@ -51,9 +51,9 @@ _NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
 _ALARM = re.compile("LOST|hangs|rival|copies")
 _STAYS = (ReplicaCause.COMMAND, ReplicaCause.CONFLICT)      # An operator needs the program.
 
-Data = Union[bytes, bytearray, memoryview]
-Directory = Union[str, bytes, os.PathLike[str], os.PathLike[bytes]]
-Waiter = Union[concurrent.futures.Future[Any], asyncio.Future[Any]]
+Data = bytes | bytearray | memoryview
+Directory = str | bytes | os.PathLike[str] | os.PathLike[bytes]
+Waiter = concurrent.futures.Future[Any] | asyncio.Future[Any]
 
 log = logging.getLogger("corosync")
 

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import os
 import threading
-from concurrent.futures import TimeoutError as FutureTimeoutError
 from typing import TYPE_CHECKING, Any
 
 from .errors import BadHandleError, BadOperationError, CorosyncError
@@ -19,7 +18,7 @@ if TYPE_CHECKING:
     from asyncio import AbstractEventLoop
 
 
-class WouldTimeOutError(BadOperationError, FutureTimeoutError):
+class WouldTimeOutError(BadOperationError, TimeoutError):
     """The wait for a future could only end with its timeout, which the program may expect."""
 
 

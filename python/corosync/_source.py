@@ -17,12 +17,11 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Self, TypeVar
 
 from . import _native
 from ._descriptors import epoll_open, pipe_open
 from ._owner import Owner
-from ._typing import Self
 from ._worker import Job, Result, Worker, lock_timeout, with_callbacks, without_signals
 from .errors import CS_ERR_LIBRARY, CS_ERR_TIMEOUT, CS_ERR_TRY_AGAIN, CS_OK
 from .errors import BadHandleError, NoDaemonError, NotSupportedError, TimedOutError, TryAgainError

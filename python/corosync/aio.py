@@ -13,7 +13,7 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
-from typing import Any, Generic, TypeVar, Union
+from typing import Any, Generic, Self, TypeVar
 
 from . import database, group, quorum
 from ._loops import Standstill, StrandedError, Turns, call_in, settle
@@ -21,7 +21,6 @@ from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program
 from ._owner import Owner
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
-from ._typing import Self
 from ._worker import Result, stop_deferred, thread_start, with_callbacks
 from .errors import CS_ERR_TRY_AGAIN, BadHandleError, BadOperationError, CorosyncError
 from .errors import NotAppliedError
@@ -252,7 +251,7 @@ class Group(BaseGroup[group.GroupEvent]):
         super().__init__(lambda: group.Group(name, timeout=timeout))
 
 
-class QuorumGroup(BaseGroup[Union[group.GroupEvent, quorum.QuorumState]]):
+class QuorumGroup(BaseGroup[group.GroupEvent | quorum.QuorumState]):
     """A group with changes of the ring and of quorum.  See `corosync.QuorumGroup`."""
 
     def __init__(self, name: str | bytes, *,

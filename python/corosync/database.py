@@ -13,7 +13,7 @@ import os
 import struct
 from collections.abc import ItemsView, Iterator, MutableMapping, ValuesView
 from enum import Enum, IntEnum
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple
 
 from . import _native
 from ._source import CONNECT_TIMEOUT, Connection, Inbox, Source
@@ -22,7 +22,7 @@ from .errors import CS_ERR_INVALID_PARAM, CS_ERR_NO_SECTIONS, CS_ERR_NOT_EXIST, 
 from .errors import BadHandleError, InvalidParameterError, NameTooLongError, NotExistError
 from .errors import error_from
 
-Value = Union[int, float, str, bytes]
+Value = int | float | str | bytes
 
 _KEY_BYTES = 256
 _VALUE_BYTES = 16384

@@ -14,7 +14,7 @@ import time
 import weakref
 from collections.abc import Callable, Mapping
 from enum import IntEnum
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple
 
 from . import _native
 from ._rings import Reader, RingMark
@@ -84,7 +84,7 @@ class Membership(NamedTuple):
     left: Mapping[Member, Reason]
 
 
-GroupEvent = Union[Message, Membership]
+GroupEvent = Message | Membership
 
 
 def name_to_bytes(name: str | bytes) -> bytes:
@@ -334,7 +334,7 @@ class Group(BaseGroup[GroupEvent]):
         self._open_step(self._join)
 
 
-class QuorumGroup(BaseGroup[Union[GroupEvent, QuorumState]]):
+class QuorumGroup(BaseGroup[GroupEvent | QuorumState]):
     """A `Group` whose events also say when the ring or the quorum changes.
 
     A `QuorumState` follows the own join, and comes for each new ring and each change of quorum.

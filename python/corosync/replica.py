@@ -12,14 +12,13 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from typing import Any, Generic
+from typing import Any, Generic, Self
 
 from ._descriptors import pipe_open
 from ._future import CommandFuture
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
-from ._typing import Self
 from ._worker import Latch, ProgramSignals, Result, lock_timeout, thread_start
 
 CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout

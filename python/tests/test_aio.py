@@ -9,7 +9,6 @@ import unittest
 
 from corosync import BadHandleError, Database, Membership, Message, aio
 
-from .compat import time_limit
 
 PATIENCE = 120.0
 
@@ -18,7 +17,7 @@ class AioTest(unittest.IsolatedAsyncioTestCase):
     """Several tasks share one connection."""
 
     async def test_group(self) -> None:
-        async with time_limit(PATIENCE), aio.Group("python.aio") as group:
+        async with asyncio.timeout(PATIENCE), aio.Group("python.aio") as group:
             await group.send(b"hello")
             await group.send(b"x" * (2 << 20))
             await group.leave()
@@ -31,7 +30,7 @@ class AioTest(unittest.IsolatedAsyncioTestCase):
     async def test_concurrent_calls_keep_their_order(self) -> None:
         """A large message is sent by a thread, and the others fill the room of the daemon."""
         sizes = [4] * 200 + [2 << 20] + [30000] * 200
-        async with time_limit(PATIENCE), aio.Group("python.aio.order") as group:
+        async with asyncio.timeout(PATIENCE), aio.Group("python.aio.order") as group:
             await group.receive()
             await asyncio.gather(*(group.send((b"%04d" % i).ljust(size))
                                    for i, size in enumerate(sizes)), group.leave())
@@ -53,7 +52,7 @@ class AioTest(unittest.IsolatedAsyncioTestCase):
                         break
             return seen
 
-        async with time_limit(PATIENCE), aio.Group("python.aio.pressure") as group:
+        async with asyncio.timeout(PATIENCE), aio.Group("python.aio.pressure") as group:
             reader = asyncio.create_task(read(group))
             for i in range(count):
                 await group.send(b"%08d" % i + b"." * 2000)
@@ -68,7 +67,7 @@ class AioTest(unittest.IsolatedAsyncioTestCase):
         readers = [asyncio.create_task(read()) for _ in range(2)]
         await asyncio.sleep(0.05)
         await group.close()
-        async with time_limit(PATIENCE):
+        async with asyncio.timeout(PATIENCE):
             self.assertEqual(sum(await asyncio.gather(*readers)), 1)
         with self.assertRaises(BadHandleError):
             await group.send(b"")
@@ -77,17 +76,17 @@ class AioTest(unittest.IsolatedAsyncioTestCase):
         async with aio.Group("python.aio.cancel") as group:
             await group.receive()
             with self.assertRaises(TimeoutError):
-                async with time_limit(0.05):
+                async with asyncio.timeout(0.05):
                     await group.receive()
             await group.send(b"still works")
-            async with time_limit(PATIENCE):
+            async with asyncio.timeout(PATIENCE):
                 self.assertEqual(await group.receive(), (group.me, b"still works"))
 
     async def test_changes_and_quorum(self) -> None:
-        async with time_limit(PATIENCE), aio.Changes("python.aio.") as changes:
+        async with asyncio.timeout(PATIENCE), aio.Changes("python.aio.") as changes:
             with Database() as database:
                 database["python.aio.x"] = 1
                 self.assertEqual((await changes.__anext__()).new, 1)
                 del database["python.aio.x"]
-        async with time_limit(PATIENCE), aio.Quorum() as quorum:
+        async with asyncio.timeout(PATIENCE), aio.Quorum() as quorum:
             self.assertEqual((await quorum.__anext__()).nodes, (1,))

@@ -22,7 +22,6 @@ from unittest import mock
 import corosync
 from corosync import Replica, ReplicaState, ReplicaStoppedError, _native, aio
 
-from .compat import enter, time_limit
 from .test_group import PATIENCE
 from .test_replica import setUpModule  # noqa: F401
 
@@ -81,7 +80,7 @@ class Case(unittest.TestCase):
 
     def setUp(self):
         self.name = self.id().rpartition(".")[2]
-        self.directory = enter(self, tempfile.TemporaryDirectory())
+        self.directory = self.enterContext(tempfile.TemporaryDirectory())
         self.broken, self.condition = None, lambda *_: True
         self.statuses, self.escaped, self.lines, self.others = [], [], [], []
         handler = logging.Handler()
@@ -93,7 +92,7 @@ class Case(unittest.TestCase):
     def play(self, scene, *arguments):
         """Run the scene.  The event loop goes on after an exception has ended it."""
         async def limited():
-            async with time_limit(2 * PATIENCE):
+            async with asyncio.timeout(2 * PATIENCE):
                 try:
                     await scene(self, *arguments)
                 finally:
@@ -152,8 +151,9 @@ class Case(unittest.TestCase):
             await asyncio.sleep(0.05)
 
     def other_start(self):
-        other = enter(self, subprocess.Popen([sys.executable, "-c", OTHER, self.name, str(LEASE)],
-                                             stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        other = self.enterContext(subprocess.Popen(
+            [sys.executable, "-c", OTHER, self.name, str(LEASE)],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         self.addCleanup(other.kill)
         self.others.append(other)
 

@@ -19,7 +19,6 @@ from pathlib import Path
 import corosync
 from corosync import Database, Group, Membership, Quorum, QuorumGroup, Reason, aio
 
-from .compat import time_limit
 from .test_group import PATIENCE, message
 
 SHORT = 0.3
@@ -56,7 +55,7 @@ class FrozenTest(unittest.TestCase):
 
     def test_connecting(self) -> None:
         async def connect() -> None:
-            async with time_limit(SHORT), aio.Group("python.frozen.aio"):
+            async with asyncio.timeout(SHORT), aio.Group("python.frozen.aio"):
                 pass
 
         with Group("python.frozen") as group:

@@ -23,7 +23,6 @@ from corosync import NotAppliedError, OutcomeUnknownError, Replica, ReplicaState
 from corosync import ReplicaClosed, ReplicaStoppedError, aio
 from corosync._machine import Machine
 
-from .compat import enter, time_limit
 from .test_group import PATIENCE
 
 # The second of two replicas.  It prints its state after a barrier, and ends with its input.
@@ -95,7 +94,7 @@ class ReplicaTest(unittest.TestCase):
         other = subprocess.Popen([sys.executable, "-c", SECOND, self.id(), mode], text=True,
                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                  stderr=subprocess.PIPE)
-        enter(self, other)
+        self.enterContext(other)
         self.addCleanup(other.kill)
         return other
 
@@ -110,14 +109,14 @@ class ReplicaTest(unittest.TestCase):
 
         def spawn(name: str) -> bytes:
             if name not in children:
-                children[name] = enter(self, subprocess.Popen(["sleep", "100"]))
+                children[name] = self.enterContext(subprocess.Popen(["sleep", "100"]))
                 self.addCleanup(children[name].kill)
             return b""
 
         replica = Replica(self.id(), apply=lambda _: spawn("apply"), replicas=1,
                           snapshot=lambda: spawn("snapshot"), restore=lambda _: spawn("restore"),
                           changed=lambda _: spawn("changed"), digest=lambda: spawn("digest"),
-                          directory=enter(self, tempfile.TemporaryDirectory()))
+                          directory=self.enterContext(tempfile.TemporaryDirectory()))
         self.addCleanup(replica.close, 0)
         replica.submit(b"a", PATIENCE)
         self.until(lambda: {"apply", "snapshot", "changed"} <= set(children))
@@ -159,7 +158,7 @@ class ReplicaTest(unittest.TestCase):
             replica.submit(b"")
 
     def test_a_directory(self) -> None:
-        directory = enter(self, tempfile.TemporaryDirectory()) + "/new"
+        directory = self.enterContext(tempfile.TemporaryDirectory()) + "/new"
         replica = self.start(directory=directory, version=7)
         replica.submit(b"kept", PATIENCE)
         before = replica.wait_ready(PATIENCE)
@@ -395,7 +394,7 @@ class ReplicaTest(unittest.TestCase):
 
     def test_first_snapshot_fails(self) -> None:
         arguments = {**Text().arguments(), "snapshot": str}
-        directory = enter(self, tempfile.TemporaryDirectory())
+        directory = self.enterContext(tempfile.TemporaryDirectory())
         with self.assertLogs("corosync"), self.assertRaises(ReplicaStoppedError):
             with Replica(self.id(), **arguments, directory=directory) as replica:
                 replica.wait_ready(PATIENCE)
@@ -421,7 +420,7 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
         state, threads = Text(), set()
         state.before_apply = lambda _: threads.add(threading.current_thread())
         replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
-        async with time_limit(PATIENCE), replica:
+        async with asyncio.timeout(PATIENCE), replica:
             self.assertEqual((await replica.wait_ready()).state, ReplicaState.READY)
             sizes = [1_000_000] * 40 + [8] * 200
             results = await asyncio.gather(*(replica.submit(bytes(size)) for size in sizes))
@@ -442,7 +441,7 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
                         signal.signal(signal.SIGTERM, lambda *_: seen.append(state.text)))
         state.before_apply = lambda _: signal.raise_signal(signal.SIGTERM)
         replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
-        async with time_limit(PATIENCE), replica:
+        async with asyncio.timeout(PATIENCE), replica:
             await replica.submit(b"whole")
         self.assertEqual(seen, [b"whole"])
 
@@ -454,7 +453,8 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
                         signal.signal(signal.SIGTERM, lambda *_: sys.exit(7)))
         state, child = Text(), multiprocessing.get_context("fork").Process(target=work)
         state.before_apply = lambda _: child.start()
-        async with time_limit(PATIENCE), aio.Replica(self.id(), **state.arguments()) as replica:
+        async with (asyncio.timeout(PATIENCE),
+                    aio.Replica(self.id(), **state.arguments()) as replica):
             await replica.submit(b"a")
         child.join(PATIENCE)
         self.assertEqual(child.exitcode, 7)
@@ -474,7 +474,8 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
                 left.set()
 
         replica: aio.Replica[int] = aio.Replica(
-            self.id(), **Text().arguments(), directory=enter(self, tempfile.TemporaryDirectory()))
+            self.id(), **Text().arguments(),
+            directory=self.enterContext(tempfile.TemporaryDirectory()))
         with mock.patch.object(aio, "Machine", Slow):
             opening = asyncio.create_task(replica.open())
             await asyncio.to_thread(entered.wait, PATIENCE)
@@ -497,7 +498,7 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
         state = Text()
         state.before_apply = before_apply
         replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
-        async with time_limit(PATIENCE), replica:
+        async with asyncio.timeout(PATIENCE), replica:
             commands = ([b"q"] * 200 + [b"s"] * 4) * 2
             await asyncio.gather(*[await replica.begin(command) for command in commands])
         self.assertEqual(state.text, b"".join(commands))
@@ -505,7 +506,7 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_without_a_majority(self) -> None:
         replica: aio.Replica[int] = aio.Replica(self.id(), **Text().arguments(2))
-        async with time_limit(PATIENCE), replica:
+        async with asyncio.timeout(PATIENCE), replica:
             with self.assertRaises(NotAppliedError):
                 await replica.submit(b"a", 0.1)
             future = await replica.begin(b"b")
@@ -517,7 +518,7 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
         large = bytes(1_000_000)
 
         async def run() -> None:
-            async with time_limit(PATIENCE), replica:
+            async with asyncio.timeout(PATIENCE), replica:
                 calls = [asyncio.create_task(replica.begin(large)) for _ in range(40)]
                 await asyncio.sleep(0)
                 with self.assertRaisesRegex(NotAppliedError, "too many are open"):

@@ -12,7 +12,6 @@ import unittest
 from corosync import Database, Membership, Message, QuorumGroup, QuorumState, Type, Votes, aio
 from corosync._rings import Order, RingMark
 
-from .compat import time_limit
 from .test_group import PATIENCE
 
 
@@ -82,7 +81,7 @@ class QuorumGroupTest(unittest.TestCase):
 
     def test_asyncio(self) -> None:
         async def kinds() -> list[type]:
-            async with time_limit(PATIENCE), aio.QuorumGroup("python.rings.aio") as group:
+            async with asyncio.timeout(PATIENCE), aio.QuorumGroup("python.rings.aio") as group:
                 await group.send(b"hello")
                 await group.leave()
                 return [type(event) async for event in group]

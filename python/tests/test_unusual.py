@@ -14,7 +14,6 @@ from concurrent import futures
 import corosync
 from corosync import aio
 
-from .compat import enter
 from .test_group import PATIENCE
 from .test_replica import setUpModule       # noqa: F401
 
@@ -24,8 +23,8 @@ LONG = 0.6      # more than the time after which a wait is examined
 
 class FuturesTest(unittest.TestCase):
     def setUp(self):
-        self.replica = enter(self, corosync.Replica(self.id(), **OPTIONS))
-        self.pool = enter(self, futures.ThreadPoolExecutor(1))
+        self.replica = self.enterContext(corosync.Replica(self.id(), **OPTIONS))
+        self.pool = self.enterContext(futures.ThreadPoolExecutor(1))
 
     def mixed_wait(self):
         own = self.replica.begin(b"a")
@@ -130,7 +129,7 @@ class LoopsTest(unittest.TestCase):
 
         state = bytearray()
         replica = aio.Replica(self.id(), **{**OPTIONS, "apply": state.extend},
-                              directory=enter(self, tempfile.TemporaryDirectory()))
+                              directory=self.enterContext(tempfile.TemporaryDirectory()))
         self.addCleanup(lambda: run(self.first, replica.close()))
         run(self.first, calls())
         self.assertEqual(state, b"abc")

@@ -131,9 +131,7 @@ def ready(**options):
 
 def interrupt_everywhere(function, handler):
     """Repeat the function.  The profiler calls the handler each time at a later place."""
-    def profile(frame, event, _argument):
-        if event == "call" and frame.f_code.co_name == "reading":
-            return      # Unlike with a signal, Python 3.9 would skip the `finally` of a generator.
+    def profile(_frame, event, _argument):
         if event in ("call", "c_return") and next(places) == wanted:
             handler()
 
@@ -185,8 +183,8 @@ def mixed_futures(_name, when):
     with replica.reading():
         future = replica.begin(b"a")
         assert futures.wait([future], 0.3, when).not_done == {future}
-        expect(futures.TimeoutError, future.result, 0)
-        expect(futures.TimeoutError, future.result, 0.5)
+        expect(TimeoutError, future.result, 0)
+        expect(TimeoutError, future.result, 0.5)
 
 
 @context({"all": futures.wait, "as_completed": lambda fs: list(futures.as_completed(fs)),
@@ -262,7 +260,7 @@ def other_loop(name, call, first):
         replica = loop.run_until_complete(aio.Replica(
             "contexts.alone", apply=len, snapshot=bytes, restore=len, replicas=2).open())
     if name == "close" or first in ("closed", "running"):
-        error = asyncio.TimeoutError if name == "wait_closed" else None
+        error = TimeoutError if name == "wait_closed" else None
     (expect_in_child if first == "parent" else expect)(error, lambda: asyncio.run(call(replica)))
 
 
@@ -361,7 +359,7 @@ def other_loop_with_source(_name, call, forks):
     source = loop.run_until_complete(source_make(aio, kind).open())
     draining = loop.create_task(drain())
     loop.run_until_complete(asyncio.wait([draining], timeout=0.05))
-    error = BadHandleError if forks else asyncio.TimeoutError if name == "receive" else None
+    error = BadHandleError if forks else TimeoutError if name == "receive" else None
     (expect_in_child if forks else expect)(None if name == "close" else error,
                                            lambda: asyncio.run(run()))
     if name == "close" and not forks:
