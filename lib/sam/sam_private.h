@@ -92,7 +92,7 @@ struct sam {
 
 /* --- messages --- */
 
-enum sam_ask {				/* from the process */
+enum sam_ask : uint32_t {		/* from the process */
 	/* answered */
 	SAM_ASK_START = 1,		/* TRY_AGAIN: no quorum; INTERRUPT: and it must end */
 	SAM_ASK_STOP,

@@ -181,7 +181,7 @@ main(int argc, char **argv)
 		snapshot_drop(&core, &answers.upload);
 		core_free(&core);
 	}
-	for (int type = OPERATOR_STATUS; type <= OPERATOR_WRITE; type++)
+	for (size_t type = OPERATOR_STATUS; type <= OPERATOR_WRITE; type++)
 		FUZZ_REQUIRE(done_count[type] > 0);
 	return 0;
 }

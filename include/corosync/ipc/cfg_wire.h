@@ -16,7 +16,7 @@
 #define CFG_WIRE_PATIENCE_MAX	86400u	/* seconds */
 #define CFG_WIRE_WHY_BYTES	512u
 
-enum cfg_wire_call {
+enum cfg_wire_call : uint32_t {
 	CFG_CALL_LOCAL = 1,	/* nothing -> cfg_wire_local */
 	CFG_CALL_NODES = 2,	/* cfg_wire_from -> cfg_wire_nodes, then cfg_wire_node each */
 	CFG_CALL_IGNORE = 3,	/* cfg_wire_ignore, then node ids -> cfg_wire_reply */
@@ -34,7 +34,7 @@ enum cfg_wire_call {
 	CFG_CALL_RELOAD_FORCED = 14,	/* as CFG_CALL_RELOAD, without the probes */
 };
 
-enum cfg_wire_event {		/* only to clients that track */
+enum cfg_wire_event : uint32_t {		/* only to clients that track */
 	CFG_EVENT_SHUTDOWN = 1,	/* cfg_wire_flags: those of the request */
 };
 

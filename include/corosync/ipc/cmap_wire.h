@@ -30,7 +30,7 @@ enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
 #define CMAP_NOTE_KEY		"replica.note"
 #define CMAP_NOTE_BYTES		400u
 
-enum cmap_wire_call {
+enum cmap_wire_call : uint32_t {
 	/* `argument`: bytes of the value that the client has room for; `offset`: where they begin.
 	 * The pieces behind the first one belong to the same value, even if the key changes
 	 * meanwhile, as long as the connection makes no other call.  -> cmap_wire_value, bytes */
@@ -60,7 +60,7 @@ enum cmap_wire_call {
 	CMAP_CALL_CREATE = 9,
 };
 
-enum cmap_wire_event {
+enum cmap_wire_event : uint32_t {
 	/* cmap_wire_change, then the key with a zero byte, the new value and the old one, each
 	 * filled up to a multiple of 8 bytes */
 	CMAP_EVENT_CHANGE = 1,

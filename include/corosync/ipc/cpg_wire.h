@@ -18,7 +18,7 @@
 #define CPG_WIRE_PAGE_ENTRIES		16u			/* of an iteration reply */
 
 /* Calls.  Every reply begins with struct cpg_wire_reply. */
-enum cpg_wire_call {
+enum cpg_wire_call : uint32_t {
 	CPG_CALL_OPEN = 1,	/* cpg_wire_open -> cpg_wire_opened; the first of a connection */
 	CPG_CALL_JOIN = 2,	/* cpg_wire_name -> cpg_wire_reply */
 	CPG_CALL_LEAVE = 3,	/* cpg_wire_name -> cpg_wire_reply */
@@ -29,12 +29,12 @@ enum cpg_wire_call {
 };
 
 /* Records of the data ring: cpg_wire_mcast or cpg_wire_part, then the bytes. */
-enum cpg_wire_record {
+enum cpg_wire_record : uint32_t {
 	CPG_RECORD_MCAST = 1,
 	CPG_RECORD_PART = 2,
 };
 
-enum cpg_wire_event {
+enum cpg_wire_event : uint32_t {
 	CPG_EVENT_DELIVER = 1,	/* cpg_wire_deliver, bytes */
 	CPG_EVENT_PART = 2,	/* cpg_wire_deliver_part, bytes */
 	CPG_EVENT_OWN = 3,	/* nothing: the client's own large message is next in the order */

@@ -22,7 +22,7 @@
 #define OPERATOR_FORMAT		UINT64_C(0x016c74636c706572)	/* "replctl" and the number 1 */
 #define OPERATOR_PIECE_BYTES	(256u << 10)
 
-enum operator_type {
+enum operator_type : uint64_t {
 	OPERATOR_ANSWER = 1,	/* has the ticket of the question, and an error */
 	/* The answer has `total` words by enum report, `offset` nodes that should have a replica
 	 * as of the term `serial`, and the reason.  Another tool answers with an error. */

@@ -9,7 +9,7 @@
 #define COROSYNC_IPC_QUORUM_WIRE_H
 #include <stdint.h>
 
-enum quorum_wire_call {
+enum quorum_wire_call : uint32_t {
 	/* Nothing or one byte -> quorum_wire_state.  The reply waits while the node is in doubt,
 	 * except to a first call without the byte, which only wants the type. */
 	QUORUM_CALL_STATE = 1,
@@ -18,7 +18,7 @@ enum quorum_wire_call {
 };
 
 /* Only to clients that track.  After each change of the ring both come, in this order. */
-enum quorum_wire_event {
+enum quorum_wire_event : uint32_t {
 	/* quorum_wire_nodes, then the ids of the members, of those that joined and that left */
 	QUORUM_EVENT_NODES = 1,
 	QUORUM_EVENT_QUORUM = 2,	/* quorum_wire_quorum, then the ids of the members */

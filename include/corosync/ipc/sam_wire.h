@@ -10,19 +10,19 @@
 #define COROSYNC_IPC_SAM_WIRE_H
 #include <stdint.h>
 
-enum sam_wire_record {
+enum sam_wire_record : uint32_t {
 	SAM_RECORD_PROCESS = 1,	/* sam_wire_process: after connecting, and after each change */
 	SAM_RECORD_END = 2,	/* sam_wire_end: the supervisor ends */
 	SAM_RECORD_PING = 3,	/* empty; only to a daemon that has reported a timeout */
 };
 
-enum sam_wire_event {
+enum sam_wire_event : uint32_t {
 	SAM_EVENT_QUORUM = 1,	/* sam_wire_quorum: after the first record, and at each change */
 	SAM_EVENT_SHOWN = 2,	/* sam_wire_shown: the keys show a record; before the event above */
 	SAM_EVENT_PONG = 3,	/* sam_wire_pong: the answer to a ping */
 };
 
-enum sam_wire_state {
+enum sam_wire_state : uint32_t {
 	SAM_STATE_STOPPED = 0,	/* there are no health checks */
 	SAM_STATE_RUNNING = 1,
 	SAM_STATE_WAITING = 2,	/* sam_start() waits for quorum */

@@ -12,7 +12,7 @@
 #define VQ_WIRE_NAME_BYTES	256u	/* of a quorum device, with the zero byte */
 
 /* Each reply begins with struct vq_wire_reply. */
-enum vq_wire_call {
+enum vq_wire_call : uint32_t {
 	VQ_CALL_INFO = 1,		/* vq_wire_node -> vq_wire_info */
 	VQ_CALL_EXPECTED = 2,		/* vq_wire_number -> vq_wire_reply */
 	VQ_CALL_VOTES = 3,		/* vq_wire_node with votes -> vq_wire_reply */
@@ -28,7 +28,7 @@ enum vq_wire_call {
 };
 
 /* Only to clients that track. */
-enum vq_wire_event {
+enum vq_wire_event : uint32_t {
 	VQ_EVENT_NODES = 1,		/* vq_wire_nodes, then node ids: a new ring has begun */
 	VQ_EVENT_QUORUM = 2,		/* vq_wire_quorum, then a vq_wire_state each */
 	VQ_EVENT_EXPECTED = 3,		/* vq_wire_expected */

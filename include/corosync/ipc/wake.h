@@ -24,7 +24,7 @@
 
 #define IPC_POLLING_BYTES	65536u	/* so much in the ring is urgent */
 
-enum ipc_daemon_wish { IPC_AWAKE = 0, IPC_ASLEEP = 1, IPC_POLLING = 2 };
+enum ipc_daemon_wish : uint32_t { IPC_AWAKE = 0, IPC_ASLEEP = 1, IPC_POLLING = 2 };
 
 /* The client has written a record, or found no room for it (`full`).  True: it must ring. */
 static inline bool

@@ -26,7 +26,7 @@
 /* A ROUND with this `opener` ends the round that its `sender` names. */
 #define WIRE_CLOSE_NODES	UINT64_C(0x016573636c706572)
 
-enum wire_type {
+enum wire_type : uint64_t {
 	WIRE_ROUND = 1,		/* opens a round, or ends one; see WIRE_CLOSE_NODES */
 	WIRE_HELLO,		/* wire_hello, and a wire_voter for each voter of both sets */
 	WIRE_CLOSE,		/* reveals a replica that is too old; see round.c */
@@ -46,7 +46,7 @@ struct wire_head {
 	uint64_t echo;			/* `time_ns` of the last beat that the sender has seen */
 };
 
-enum {
+enum : uint64_t {
 	HELLO_RESTART = 1, HELLO_WHOLE = 2, HELLO_EACH_NODE = 4, HELLO_FOUNDING = 8,
 	HELLO_MODERN = 1 << 4,
 	HELLO_CLOSING = 1 << 5,
@@ -76,7 +76,7 @@ enum {
 	HELLO_PROTOCOL = HELLO_MODERN | HELLO_LINEAGE | HELLO_NODES,
 };
 
-enum {
+enum : uint64_t {
 	HEALTH_DISK_HANGS = 1, HEALTH_PROGRAM_HANGS = 2,
 	HEALTH_NO_SYNC = 4,		/* its store awaits a snapshot that hangs or fails */
 	HEALTH_FAILED = 8,		/* its program has failed on a command */
@@ -87,7 +87,9 @@ enum {
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */
-enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS, NOTE_COPY_DIGEST };
+enum : uint64_t {
+	NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS, NOTE_COPY_DIGEST,
+};
 
 #define WIRE_SKIPS	16
 #define WIRE_RUNS	64u
