@@ -65,5 +65,6 @@ struct cmap_event {
 };
 
 /* Returns CS_ERR_LIBRARY when the record is not an event of the cmap engine. */
-cs_error_t cmap_event_decode(const struct client_record *record, struct cmap_event *ret_event);
+[[nodiscard]] cs_error_t cmap_event_decode(const struct client_record *record,
+    struct cmap_event *ret_event);
 #endif

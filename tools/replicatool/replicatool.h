@@ -86,9 +86,9 @@ bool member_has_ended(const struct member *member);
 
 /* backup_format.c */
 uint64_t backup_sum(uint64_t sum, const void *data, size_t len);
-bool backup_head_read(struct backup *backup, const uint8_t *file, size_t len);
+[[nodiscard]] bool backup_head_read(struct backup *backup, const uint8_t *file, size_t len);
 /* Returns what is wrong with the file, or NULL. */
-const char *backup_check(struct backup *backup, const uint8_t *file, size_t len);
+[[nodiscard]] const char *backup_check(struct backup *backup, const uint8_t *file, size_t len);
 
 /* backup_stream.c */
 #define STREAM_SPOOL	"the temporary file"	/* its name in messages */
@@ -133,13 +133,17 @@ void failed_run(struct group *group, const char *unused);
 void skip_run(struct group *group, const char *position_text);
 
 /* refusals.c: these return why the order is refused, or NULL. */
-const char *majority_refusal(const struct group *group);
-const char *backup_refusal(const struct group *group, const struct member *donor, bool chosen,
+[[nodiscard]] const char *majority_refusal(const struct group *group);
+[[nodiscard]] const char *backup_refusal(const struct group *group, const struct member *donor,
+    bool chosen,
     bool force);
-const char *restart_refusal(const struct group *group, const struct member *survivor, bool chosen,
+[[nodiscard]] const char *restart_refusal(const struct group *group,
+    const struct member *survivor, bool chosen,
     bool force);
-const char *restore_refusal(const struct group *group, const struct backup *backup, bool force);
-const char *skip_refusal(const struct group *group, const struct member *first, bool force);
+[[nodiscard]] const char *restore_refusal(const struct group *group, const struct backup *backup,
+    bool force);
+[[nodiscard]] const char *skip_refusal(const struct group *group, const struct member *first,
+    bool force);
 /* A backup from this replica must reach it. */
 uint64_t backup_position(const struct group *group, const struct member *donor);
 /* The replica whose failed command has the lowest position, or NULL. */

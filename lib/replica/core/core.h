@@ -529,7 +529,7 @@ size_t core_state_write(const struct core *core, uint8_t *buffer);
 /* The annex to that state is stored apart from it, and has the same limit. */
 size_t core_annex_write(const struct core *core, uint8_t *buffer);
 /* For a new core that has got its log.  False: the state is not valid, and nothing has changed. */
-bool core_state_read(struct core *core, struct reader state, struct reader annex);
+[[nodiscard]] bool core_state_read(struct core *core, struct reader state, struct reader annex);
 /* A core without members or running jobs takes over what a new one has loaded. */
 void core_reload(struct core *core, const struct core *loaded);
 /* The state is a copy, so it goes on under another id.  Call it before core_members(). */

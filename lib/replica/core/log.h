@@ -28,9 +28,9 @@ log_at(const struct log *log, uint64_t index)
 
 void entry_put(struct entry *entry);
 /* Append all entries of a message.  False: there is no memory. */
-bool log_read(struct log *log, struct reader reader);
+[[nodiscard]] bool log_read(struct log *log, struct reader reader);
 /* Append those entries of `from` that lie behind the end of `log`.  False: there is no memory. */
-bool log_extend(struct log *log, const struct log *from);
+[[nodiscard]] bool log_extend(struct log *log, const struct log *from);
 /* The entry becomes a barrier that nobody has sent. */
 void log_blank(struct log *log, uint64_t index);
 void log_drop_first(struct log *log);

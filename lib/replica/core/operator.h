@@ -23,7 +23,7 @@ struct answers {
 bool answer_make(struct answers *answers, struct core *core, const void *message, size_t len,
     uint64_t now_ns);
 /* False: the message is no order, which is a question that may drop a state. */
-bool order_read(struct operator_head *head, const void *message, size_t len);
+[[nodiscard]] bool order_read(struct operator_head *head, const void *message, size_t len);
 /* Tells the log of an order, whichever replica it is for. */
 void order_note(const struct core *core, uint32_t nodeid, uint32_t pid, const void *message,
     size_t len);

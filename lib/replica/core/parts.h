@@ -60,7 +60,7 @@ struct verdict {
 	const struct hello *best;
 	uint32_t older_nodeid;		/* with LACKS_UPGRADE */
 };
-bool election_decide(const struct core *core, struct verdict *verdict);
+[[nodiscard]] bool election_decide(const struct core *core, struct verdict *verdict);
 bool election_is_synced(const struct verdict *verdict, const struct hello *hello);
 /* The answer whose voters the view continues, or would. */
 const struct hello *election_base(const struct verdict *verdict);
@@ -86,18 +86,18 @@ hello_has(const struct hello *hello, uint64_t flags)
 
 uint64_t hello_traits(const struct core *core);
 uint8_t *preface_write(const struct core *core, uint8_t *at);
-bool preface_read(struct hello *hello, struct reader *body);
+[[nodiscard]] bool preface_read(struct hello *hello, struct reader *body);
 uint8_t *annex_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 /* A directory of version 0.2.0 has none, so `body` may be empty. */
-bool annex_read(struct hello *hello, struct reader *body);
+[[nodiscard]] bool annex_read(struct hello *hello, struct reader *body);
 /* The message before a HELLO: the preface and annex, and any recorded skip or former holder. */
 uint8_t *preface_note_write(const struct core *core, uint8_t *at, uint64_t now_ns);
-bool preface_note_read(struct hello *hello, struct reader body);
+[[nodiscard]] bool preface_note_read(struct hello *hello, struct reader body);
 /* What a HELLO of this replica would say of its log. */
 void hello_own(const struct core *core, struct hello *hello);
 uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 uint8_t *hello_store(const struct core *core, uint8_t *at);
-bool hello_read(struct hello *hello, struct reader body);
+[[nodiscard]] bool hello_read(struct hello *hello, struct reader body);
 
 /* A lineage without runs gets one of unknown views up to `term`. */
 void lineage_end_at(struct lineage *lineage, uint64_t end, uint64_t term);
@@ -129,7 +129,8 @@ void rival_stop(struct core *core, const struct hello *own, const struct hello *
 /* A restart or restore has begun another history on this node since the directory was used. */
 bool state_is_replaced(const struct core *core);
 /* False: this replica stays out of the view that begins. */
-bool node_history_admits(struct core *core, const struct verdict *verdict, uint64_t now_ns);
+[[nodiscard]] bool node_history_admits(struct core *core, const struct verdict *verdict,
+    uint64_t now_ns);
 /* Records the history of the view, once the directory has it. */
 void node_history_follow(struct core *core);
 /* Records it at once, although this replica lacks its state. */
@@ -141,7 +142,7 @@ uint32_t round_count(const struct round *round, uint64_t flags);
 /* The highest count of replicas that an answer states. */
 uint32_t round_size(const struct round *round);
 void round_forget(struct core *core, uint64_t now_ns);
-bool round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
+[[nodiscard]] bool round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
     struct reader body, uint64_t now_ns);
 void round_late_notice(struct core *core, const struct wire_head *head, uint64_t now_ns);
 uint64_t round_tick(struct core *core, uint64_t now_ns);
@@ -172,7 +173,7 @@ uint64_t skips_doubt(const struct core *core);
 void skips_tick(struct core *core);
 void check_begin(struct core *core, const struct verdict *verdict, const struct hello *own);
 /* False: the replica has stopped, because the snapshot might replace the last correct state. */
-bool check_admits_snapshot(struct core *core);
+[[nodiscard]] bool check_admits_snapshot(struct core *core);
 /* Whether the replica may give its snapshot to another one. */
 bool check_allows_copy(const struct core *core);
 void check_fail(struct core *core, const char *what);
@@ -201,7 +202,7 @@ bool health_has_turn(struct core *core, bool can_wait, uint64_t now_ns);
 
 void backlog_begin(struct core *core);
 /* True: the request may be sent, and counts as sent. */
-bool backlog_admits(struct core *core, struct request *request);
+[[nodiscard]] bool backlog_admits(struct core *core, struct request *request);
 void backlog_deliver(struct core *core, uint64_t sender, const struct wire_note *note);
 uint64_t backlog_tick(struct core *core, uint64_t now_ns);
 /* Makes the note if that is due by `due_ns`. */

@@ -240,7 +240,7 @@ wire_put(uint8_t *at, const void *words, size_t bytes)
 	return at + bytes;
 }
 
-static inline bool
+[[nodiscard]] static inline bool
 wire_get(struct reader *reader, void *words, size_t bytes)
 {
 	if (reader->left < bytes)
@@ -251,7 +251,7 @@ wire_get(struct reader *reader, void *words, size_t bytes)
 	return true;
 }
 
-static inline bool
+[[nodiscard]] static inline bool
 transfer_get(struct reader *reader, uint64_t type, struct transfer *transfer)
 {
 	struct wire_transfer wire;
@@ -306,7 +306,7 @@ wire_entry_put(uint8_t *at, const struct wire_entry *entry, const void *data)
 }
 
 /* Returns the data, or NULL when no whole entry is left. */
-static inline const uint8_t *
+[[nodiscard]] static inline const uint8_t *
 wire_entry_get(struct reader *reader, struct wire_entry *entry)
 {
 	const uint8_t *data;

@@ -29,9 +29,9 @@ struct directory {
 };
 
 /* Creates the path if it is missing.  Returns 0 or a negative errno; -EWOULDBLOCK: it is locked. */
-int directory_open(struct directory *directory, const char *path);
+[[nodiscard]] int directory_open(struct directory *directory, const char *path);
 /* Only for reading, and without a lock. */
-int directory_peek(struct directory *directory, const char *path);
+[[nodiscard]] int directory_peek(struct directory *directory, const char *path);
 /* Also after a failure of these. */
 void directory_close(struct directory *directory);
 #endif

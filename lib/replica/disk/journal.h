@@ -51,23 +51,23 @@ struct journal {
 };
 
 /* Returns the place of `len` more bytes; NULL: there is no memory. */
-uint8_t *buffer_extend(struct buffer *buffer, size_t len);
+[[nodiscard]] uint8_t *buffer_extend(struct buffer *buffer, size_t len);
 void buffer_free(struct buffer *buffer);
 
 /* The caller sets `files` and `file`.  The functions return a negative errno after a failure, which
  * is -EBADMSG for damage. */
-int journal_create(struct journal *journal, const char *name, uint64_t salt);
+[[nodiscard]] int journal_create(struct journal *journal, const char *name, uint64_t salt);
 /* -EPROTO: the format is another one.  -EXDEV: the name is. */
-int journal_open(struct journal *journal, const char *name);
+[[nodiscard]] int journal_open(struct journal *journal, const char *name);
 /* Read the head, and go to the first record.  `name` gets REPLICA_NAME_MAX + 1 bytes. */
-int journal_rewind(struct journal *journal, char *name);
+[[nodiscard]] int journal_rewind(struct journal *journal, char *name);
 /* 1: `body` has the next record.  0: there is none, and the journal can be continued. */
-int journal_next(struct journal *journal, struct buffer *body);
+[[nodiscard]] int journal_next(struct journal *journal, struct buffer *body);
 /* `record` begins with room for the frame, and its length is a multiple of 8. */
-int journal_append(struct journal *journal, const struct buffer *record);
-int journal_sync(struct journal *journal);
+[[nodiscard]] int journal_append(struct journal *journal, const struct buffer *record);
+[[nodiscard]] int journal_sync(struct journal *journal);
 /* Sync a new journal, and let it take the place of `file`. */
-int journal_publish(struct journal *journal, const char *file);
+[[nodiscard]] int journal_publish(struct journal *journal, const char *file);
 /* False: no single bit of the data or of `sum` explains why wire_sum() gives another one. */
 bool journal_mend(uint64_t seed, uint8_t *data, size_t len, uint64_t *sum);
 #endif

@@ -74,12 +74,14 @@ struct store {
 
 /* Load a new core, which keeps its new id unless `birth` shows that the directory is no copy.  A
  * damaged journal is set aside, and leaves the core empty.  False: see `error`. */
-bool store_open(struct store *store, const struct files *files, const char *name, uint64_t birth,
+[[nodiscard]] bool store_open(struct store *store, const struct files *files, const char *name,
+    uint64_t birth,
     struct core *core);
 /* Load what is sound in a journal, and write nothing.  `ret_damaged`: the rest is lost.  `name`
  * gets that of the replicas.  Returns 0 or a negative errno, which is -EBADMSG if nothing is
  * sound. */
-int store_salvage(struct store *store, const struct files *files, const char *file, char *name,
+[[nodiscard]] int store_salvage(struct store *store, const struct files *files, const char *file,
+    char *name,
     struct core *core, bool *ret_damaged);
 void store_close(struct store *store);
 /* Whether store_take() has work.  It may ask the core for a snapshot. */
