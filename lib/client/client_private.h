@@ -31,7 +31,7 @@ struct copy {			/* a record that was copied out of the ring */
 	struct copy *next;	/* of a lent record: the outer one; else the next one in order */
 	unsigned int level;	/* of a lent record: how deep its callback is nested */
 	uint32_t function, len;
-	_Alignas(8) uint8_t data[];
+	_Alignas(8) uint8_t data[] __attribute__((counted_by(len)));
 };
 
 struct past {			/* a former place of the ring, where lent records still are */

@@ -3,6 +3,7 @@
  *
  * The calls of the cmap engine as functions.
  */
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -113,7 +114,8 @@ cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_valu
 {
 	/* Most values are shorter, and one may grow between two calls. */
 	for (size_t room = 256;; room = *ret_len) {
-		char *value = client_malloc(room + 1);
+		size_t bytes;
+		char *value = ckd_add(&bytes, room, 1) ? NULL : client_malloc(bytes);
 		cs_error_t error;
 
 		if (value == NULL)

@@ -7,6 +7,7 @@
  * the order, and starts again if the message was dropped.  It keeps its message for its own
  * delivery.
  */
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,10 +40,13 @@ send_whole(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 {
 	struct cpg_wire_mcast head = { .guarantee = guarantee };
 	struct iovec few[PARTS_ON_STACK + 1], *parts = few;
+	size_t bytes;
 	cs_error_t error;
 
 	if (iov_len > PARTS_ON_STACK) {
-		parts = client_malloc((iov_len + 1u) * sizeof *parts);
+		if (ckd_add(&bytes, iov_len, 1) || ckd_mul(&bytes, bytes, sizeof *parts))
+			return CS_ERR_NO_MEMORY;
+		parts = client_malloc(bytes);
 		if (parts == NULL)
 			return CS_ERR_NO_MEMORY;
 	}
@@ -68,15 +72,16 @@ static struct cpg_own *
 own_new(const struct iovec *iov, unsigned int iov_len, size_t total)
 {
 	struct cpg_own *own = client_malloc(sizeof *own + total);
+	size_t at = 0;
 
 	if (own == NULL)
 		return NULL;
-	own->len = 0;
+	own->len = total;
 	for (unsigned int i = 0; i < iov_len; i++) {
 		if (iov[i].iov_len == 0)
 			continue;
-		memcpy(own->data + own->len, iov[i].iov_base, iov[i].iov_len);
-		own->len += iov[i].iov_len;
+		memcpy(own->data + at, iov[i].iov_base, iov[i].iov_len);
+		at += iov[i].iov_len;
 	}
 	return own;
 }
