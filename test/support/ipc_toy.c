@@ -423,7 +423,8 @@ toy_run(enum toy_door door, int ready_fd)
 	(void) qb_loop_signal_add(toy.loop, QB_LOOP_HIGH, SIGUSR1, &toy, toy_released,
 	    &signal_handle);
 	r = ipc_server_new(toy.loop, &config, &handlers, &toy, &toy.server);
-	(void) write(ready_fd, r == 0 ? "+" : "-", 1);
+	if (write(ready_fd, r == 0 ? "+" : "-", 1) != 1)
+		r = -EIO;
 	(void) close(ready_fd);
 	if (r < 0)
 		_exit(3);
