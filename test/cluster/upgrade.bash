@@ -48,7 +48,8 @@ released_build()	# COMMIT TARGET...
 (
 	unset MAKEFLAGS MFLAGS MAKELEVEL CFLAGS CPPFLAGS LDFLAGS srcdir
 	export CONFIG_SHELL=/bin/sh	# libtool starts faster with a small shell.
-	rm -rf "${tree[old]}" && mkdir -p "${tree[old]}" && cd "${tree[old]}" &&
+	directory=$(released_tree "$1")
+	rm -rf "$directory" && mkdir -p "$directory" && cd "$directory" &&
 		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
 		    CFLAGS=-Og LDFLAGS=-Wl,--enable-new-dtags &&
@@ -57,7 +58,7 @@ released_build()	# COMMIT TARGET...
 )
 
 released_tree() { realpath -m "${RELEASED:-$BUILD/test/cluster/released}/$1"; }
-released_is_built() { [ "$(cat "${tree[old]}/built" 2> /dev/null)" = "$*" ]; }
+released_is_built() { [ "$(cat "$(released_tree "$1")/built" 2> /dev/null)" = "$*" ]; }
 
 # Unlike program() this never takes an installed program, whose version would be unknown.
 program_of()		# VERSION PATH
@@ -89,41 +90,47 @@ engines_add()
 	done
 }
 
-# upgrade_begin N COMMIT "PROGRAMS" "OTHER TARGETS": makes N nodes, and builds only these targets of
-# the release.  The programs are those that the test runs in both versions.
-upgrade_begin()
+# Builds only these targets of the release, unless that has been done.
+release_provide()	# VERSION COMMIT TARGET...
 {
-	local reason version programs targets
-	read -r -d "" -a programs <<< "$3"
-	read -r -d "" -a targets <<< "$3 $4"
-	tree[old]=$(released_tree "$2")
-	tree[new]=$(realpath "$BUILD")
-	released_is_built "$2" "${targets[@]}" || ! reason=$(history_missing "$2") ||
+	local reason
+	tree[$1]=$(released_tree "$2")
+	! released_is_built "${@:2}" || return 0
+	! reason=$(history_missing "$2") ||
 		skip_all "The history of the source tree lacks a released version." \
 		    "commit $2: $reason"
-	mkdir -p "${tree[old]%/*}"
-	released_is_built "$2" "${targets[@]}" ||
-		released_build "$2" "${targets[@]}" > "${tree[old]}.log" 2>&1 ||
-		bail "the released version does not build, see ${tree[old]}.log"
+	mkdir -p "${tree[$1]%/*}"
+	released_build "${@:2}" > "${tree[$1]}.log" 2>&1 ||
+		bail "the released version does not build, see ${tree[$1]}.log"
+}
+
+# The tests run these programs in both versions.
+both_programs=(corosync-{cfgtool,cmapctl,cpgtool,objctl,quorumtool}
+    test/cluster/{counter,cpgload,quorumclient,samproc} corosync-{replicatool,witness}
+    test/replica/worker)
+
+# Several tests share this build, so it has the targets of all.
+latest_provide()
+{
+	release_provide old "$latest" "${both_programs[@]}" corosync lastword \
+	    corosync-{fplay,keygen} {cfg,cmap,cpg,quorum,sam,votequorum}.la \
+	    test/cluster/{counter.so,toy.la}
+}
+
+upgrade_begin()		# N
+{
+	local version
+	tree[new]=$(realpath "$BUILD")
+	latest_provide
 	[ "${script_args[*]}" != --build ] || exit 0
 	cluster_begin "$1"
 	: > "$work/said"
 	for version in old new; do
 		ok "the $version programs load the $version libraries" \
-		    libraries_are_own $version "${programs[@]}" || finish
+		    libraries_are_own $version "${both_programs[@]}" || finish
 		engines_add $version "${tree[$version]}"/.libs/*.so
 	done
 	engines_add mixed "${tree[new]}"/.libs/*.so "${tree[old]}"/.libs/*.so
-}
-
-# Several tests share the build of the latest release, so they must name the same targets.
-latest_begin()		# N
-{
-	upgrade_begin "$1" "$latest" "corosync-cfgtool corosync-cmapctl corosync-cpgtool
-	    corosync-objctl corosync-quorumtool test/cluster/counter test/cluster/cpgload
-	    test/cluster/quorumclient test/cluster/samproc corosync-replicatool corosync-witness
-	    test/replica/worker" "corosync lastword corosync-fplay corosync-keygen cfg.la cmap.la
-	    cpg.la quorum.la sam.la votequorum.la test/cluster/counter.so test/cluster/toy.la"
 }
 
 other() { if [ "$1" = old ]; then echo new; else echo old; fi; }
