@@ -123,15 +123,17 @@ is_ours()		# PID
 	return 1
 }
 
-# Starts the test again in a mount namespace of its own, unless it has one.
+# Starts the test again in a mount namespace of its own, unless it has one.  further_namespaces can
+# hold more options for unshare.
 mounts_own()
 {
 	local options
 	[ -z "${CLUSTER_MOUNTS-}" ] || return 0
 	for options in --mount "--user --map-root-user --net --mount"; do
+		options+=" ${further_namespaces-}"
 		# shellcheck disable=SC2086  # These are several words.
 		! unshare $options true 2> /dev/null ||
-			CLUSTER_MOUNTS=1 exec unshare $options "$BASH" "$0"
+			CLUSTER_MOUNTS=1 exec unshare $options "$BASH" "$0" "${script_args[@]}"
 	done
 	skip_all "Mount namespaces are not permitted."
 }
@@ -415,13 +417,14 @@ instance() { echo "ct$$n$1"; }
 
 # The shell becomes the daemon.  The distribution's daemon has one lock file and one state directory
 # for each machine, so each of its instances gets private directories.  It may come from an unpacked
-# package.
+# package.  daemon_prefix can hold a command that runs our daemon.
 daemon_exec()		# I
 {
 	local i=$1
 	[ "$flavour" != ours ] ||
-		in_node_exec "$i" "$fault" run "$corosync" -f ${daemon_options-} \
-		    -i "$(instance "$i")" --run-dir "$work/n$i/run" -c "$work/n$i/corosync.conf"
+		in_node_exec "$i" ${daemon_prefix-} "$fault" run "$corosync" -f \
+		    ${daemon_options-} -i "$(instance "$i")" --run-dir "$work/n$i/run" \
+		    -c "$work/n$i/corosync.conf"
 	export LD_LIBRARY_PATH=$STOCK_LIB
 	in_node_exec "$i" unshare --mount sh -c '
 		mount -t tmpfs none /run && mount -t tmpfs none /var/lib &&

@@ -312,20 +312,19 @@ case_origins()
 
 # A replica crashes only when it knows that the command is committed, and that needs a majority.  So
 # the programs that have crashed are restarted, as a service manager would do.
-all_have_crashed()	# VERSION
+all_have_crashed()	# VERSION [OPTION...]
 {
 	local i
 	[ "$(find "$work"/store? -name replica.crash -size +0 | wc -l)" != 3 ] || return 0
 	for i in 1 2 3; do
-		! process_gone "${worker_pid[i]}" || stored_start "$i" "$1" -k abort
+		! process_gone "${worker_pid[i]}" || stored_start "$i" "$1" -k abort "${@:2}"
 	done
 	return 1
 }
 
-skip_check()		# WRITER READER CRASH
+skips_record()		# VERSION_THAT_RECORDS VERSION_THAT_NAMES_THE_COMMAND
 {
 	local i position
-	workers_end 1 2 3
 	ok_soon "the $2 tool names it" says '^Command:  bad' 1 "$2" corosync-replicatool failed \
 	    "$work/store1"
 	position=$(sed -n 's/^Position: //p' "$work/said")
@@ -333,6 +332,12 @@ skip_check()		# WRITER READER CRASH
 		ok_soon "the $1 tool records the skip in directory $i" \
 		    run "$i" "$1" corosync-replicatool skip "$work/store$i" "$position" --force
 	done
+}
+
+skip_check()		# WRITER READER CRASH
+{
+	workers_end 1 2 3
+	skips_record "$1" "$2"
 	stored_restart "$2 $2 $1" -k "$3"
 	need "both versions skip the command" workers_work 1 2 3
 	stored_restart "$1 $1 $2" -k "$3"

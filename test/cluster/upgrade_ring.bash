@@ -263,16 +263,23 @@ silence_is_kept()	# VERSION
 	run 1 "$1" corosync-cmapctl -m stats stats.silences. && grep -q -x -F "$entry" "$work/said"
 }
 
-case_silences()
+# Sets `entry` to the line in the statistics of node 1.
+released_silence_store()
 {
-	local entry version totem_extra=$long_silence
-	note "the record of the longest silences"
+	local totem_extra=$long_silence
 	cluster_new 2
 	nodes_start old old
 	ok "node 2 pauses, and then sends again" pause_ends 2
 	ok_soon "an old node records a pause of another one" \
 	    says 'survived node=2 length=[0-9]{4}' 1 old corosync-cmapctl -m stats stats.silences.
 	entry=$(grep -E 'survived node=2 length=[0-9]{4}' "$work/said" | head -n 1)
+}
+
+case_silences()
+{
+	local entry version
+	note "the record of the longest silences"
+	released_silence_store
 	for version in new old; do
 		node_stop TERM 1
 		node_start 1 "$version" "$version"
