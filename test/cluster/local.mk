@@ -112,6 +112,7 @@ cluster_tests += test/cluster/savings_quorum.test
 cluster_tests += test/cluster/quorum_changes.test test/cluster/quorum_predict.test
 cluster_tests += test/cluster/quorum_device.test
 cluster_tests += test/cluster/upgrade_a20f7210.test test/cluster/stored.test
+cluster_tests += test/cluster/pacemaker_upgrade.test
 EXTRA_DIST += test/cluster/stored test/cluster/stored_setup.py
 EXTRA_DIST += test/cluster/upgrade_clients.bash test/cluster/upgrade_quorum.bash
 EXTRA_DIST += test/cluster/upgrade_replicas.bash test/cluster/upgrade_ring.bash
