@@ -7,7 +7,8 @@ AM_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_srcdir)/include -I$(top_buil
 	-DCS_RUNSTATEDIR='"$(runstatedir)"' $(LARGE_FILES)
 # Directories that "make install" makes can be entered by all, also when root's umask is 077.
 MKDIR_P = $(install_sh) -d
-AM_CFLAGS = $(C_STANDARD) $(HARDEN_CFLAGS) -fvisibility=hidden $(WARN_CFLAGS) $(QB_CFLAGS)
+AM_CFLAGS = $(C_STANDARD) $(HARDEN_CFLAGS) $(DEBUG_CFLAGS) -fvisibility=hidden $(WARN_CFLAGS) \
+	$(QB_CFLAGS)
 
 bin_PROGRAMS =
 sbin_PROGRAMS =

@@ -56,6 +56,10 @@ AC_MSG_CHECKING([whether $CC makes position-independent programs by default])
 AC_COMPILE_IFELSE([AC_LANG_SOURCE([[int variable = __PIE__;]])], [AC_MSG_RESULT([yes])],
   [AC_MSG_RESULT([no]); HARDEN_CFLAGS="$HARDEN_CFLAGS -fPIE"; LDFLAGS="-pie $LDFLAGS"])
 
+# valgrind 3.19 cannot read the DWARF 5 of Clang.
+CS_OPTIONS([DEBUG_CFLAGS], [-fdebug-default-version=4])
+AC_SUBST([DEBUG_CFLAGS])
+
 # For the tests that have the sanitizers in every build.
 SANITIZE_CFLAGS="-U_FORTIFY_SOURCE -fno-omit-frame-pointer -fsanitize=address,undefined"
 CS_OPTIONS([SANITIZE_CFLAGS], [-fsanitize=bounds-strict -fno-var-tracking])
