@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -302,6 +303,9 @@ file_load(struct fplay_file *file, const char **ret_why)
 		return -EBADMSG;
 	}
 	if ((uint64_t) st.st_size > FILE_BYTES_MAX)
+		return -EFBIG;
+	/* With 32 bits, the file and the byte that data_read() adds may exceed a size_t. */
+	if (ckd_add(&(size_t) {}, st.st_size, 1))
 		return -EFBIG;
 	if (file->data != NULL && (size_t) st.st_size != file->len)
 		return -ESTALE;
