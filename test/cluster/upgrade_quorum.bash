@@ -51,7 +51,7 @@ prediction_check()	# VERSION OF NODE 1
 	local new=1 old=2 tool=(new corosync-quorumtool --predict)
 	[ "$1" = new ] || new=2 old=1
 	ok_said "a new daemon predicts quorum" says '"yes", "votes": 3' "$new" "${tool[@]}" leave=3
-	ok_said "it knows the vital node" says '"vital": \[2\]' "$new" "${tool[@]}" ''
+	ok_said "it knows the vital node" says '"vital": \[ 2 \]' "$new" "${tool[@]}" ''
 	ok_said "an old daemon predicts the same" \
 	    says '"yes", "votes": 3' "$old" "${tool[@]}" leave=3
 	ok_said "the old tool gets that from a new daemon" \

@@ -98,7 +98,7 @@ case_probes()
 		ok_soon "node $i has moved" \
 		    says '10[.]77[.]1[.]' "$i" new corosync-cmapctl -g "runtime.members.$i.ip"
 		ok_soon "the ${client_version[i]} corosync -t reads its addresses in use" \
-		    test_says "\"reload\": [^]]*\"local\": ..\"address\": \"10.77.1.$i\"" "$i"
+		    test_says "\"reload\": [^]]*\"local\": [[{ ]*\"address\": \"10.77.1.$i\"" "$i"
 	done
 	ok "nobody was excluded" nobody_left
 	node_stop KILL 1 2 3

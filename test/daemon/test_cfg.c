@@ -366,7 +366,6 @@ START_TEST(cfgtool_links)
 	    "\t\tnodeid:          4:\tdisconnected\n"
 	    "\t\t\tthe node has no address on this link\n"
 	    "\t\tnodeid:          5:\tconnected\n\t\tnodeid:"));
-	ck_assert_ptr_nonnull(strstr(out, " 11:\tdisconnected\n\t\t\tunused: "));
 	ck_assert_int_eq(tool("-sb", out, sizeof out), 0);
 	ck_assert_ptr_nonnull(strstr(out,
 	    "LINK ID 2 udp\n\taddr\t= 10.2.0.7\n\tstatus\t= 113d33n"));

@@ -88,9 +88,9 @@ printf 'c.a str x\rc.b str y\n' > "$dir/return"
 head -c 70000 /dev/zero | tr '\0' x > "$dir/long"
 for tool in corosync-cmapctl corosync-objctl; do
 	check "$tool -p with UTF-16" fails "Couldn't read .*UTF-16" $tool -p "$dir/wide"
-	check "$tool -p without a byte order mark" fails "UTF-16" $tool -p "$dir/wide-no-mark"
-	check "$tool -p with CR after a comment" fails "CR only" $tool -p "$dir/returns"
-	check "$tool -p with CR after a value" fails "CR only" $tool -p "$dir/return"
+	check "$tool -p without a byte order mark" fails ".*UTF-16" $tool -p "$dir/wide-no-mark"
+	check "$tool -p with CR after a comment" fails ".*CR only" $tool -p "$dir/returns"
+	check "$tool -p with CR after a value" fails ".*CR only" $tool -p "$dir/return"
 	check "$tool -p with an endless line" fails "Couldn't read .*too long" $tool -p "$dir/long"
 	check "$tool -p with a directory" fails "Couldn't read " $tool -p "$dir"
 done

@@ -85,6 +85,8 @@ echo >>"$dir/returns-only"
 refused returns-only "end with CR only"
 LC_ALL=C sed 's/version: 2/version: \o2232\o224/' "$sample" >"$dir/windows-quotes"
 refused windows-quotes "totem.version: the byte 0x93 is not UTF-8"
+timeout 20 "$corosync" -t --json -c "$dir/windows-quotes" >"$dir/out" 2>/dev/null
+check "JSON escapes these bytes as the tools do" grep -q -F '\\x932\\x94' "$dir/out"
 LC_ALL=C sed 's/version:/ver\o240sion:/' "$sample" >"$dir/byte-in-name"
 refused byte-in-name "the byte 0xA0, which is not UTF-8"
 if case_needs iconv "files in UTF-16"; then
