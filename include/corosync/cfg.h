@@ -179,7 +179,7 @@ cs_error_t corosync_cfg_patience(corosync_cfg_handle_t cfg_handle, unsigned int 
 /* Make another node's daemon leave the cluster and end, or this one's.  `reason` appears in the
  * logs of all nodes, at most 255 bytes of it; it may be NULL.  CS_OK: the order is on its way.
  * CS_ERR_NOT_EXIST: no member of the ring has this id; CS_ERR_TRY_AGAIN: the ring changes just now,
- * or has too much to do; CS_ERR_NOT_SUPPORTED: that node's daemon is too old; CS_ERR_ACCESS. */
+ * or has too much to do; CS_ERR_NOT_SUPPORTED: that node lacks the cfg engine; CS_ERR_ACCESS. */
 cs_error_t corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid,
     const char *reason);
 

@@ -206,7 +206,7 @@ START_TEST(local_node_is_unknown)
 }
 END_TEST
 
-/* The members of this ring have an older version. */
+/* A member of this ring does not run the cfg engine. */
 START_TEST(reload_needs_all_members)
 {
 	ck_assert_int_eq(corosync_cfg_reload_config(handle), CS_ERR_NOT_SUPPORTED);

@@ -276,7 +276,8 @@ START_TEST(nodes_are_killed)
 		longer[i] = i % 2 == 0 ? 'x' : '\n';
 	ck_assert_int_eq(corosync_cfg_kill_node(asker, 9, "away"), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(corosync_cfg_kill_node(asker, 0, "none"), CS_ERR_NOT_EXIST);
-	ck_assert_int_eq(corosync_cfg_kill_node(asker, CFG_DAEMON_OLD, ""), CS_ERR_NOT_SUPPORTED);
+	ck_assert_int_eq(corosync_cfg_kill_node(asker, CFG_DAEMON_OUTSIDER, ""),
+	    CS_ERR_NOT_SUPPORTED);
 	ck_assert_int_eq(corosync_cfg_kill_node(asker, 2, longer), CS_OK);
 	ck_assert_int_eq(corosync_cfg_kill_node(asker, CFG_DAEMON_LOCAL, NULL), CS_OK);
 	ck_assert(cfg_daemon_ended());

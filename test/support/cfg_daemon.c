@@ -64,7 +64,7 @@ host_node_link(const struct cs_host *host, size_t index, uint32_t link, struct c
 		return -ENODEV;
 	*info = (struct cs_link_info) { .node_id = node.node_id, .port = node.port,
 	    .enabled = !node.ignored && troubled != 4, .in_use = link == 0 && node.member,
-	    .unused = troubled == CFG_DAEMON_OLD, .loss_permille = troubled == 3 ? 105 : 0,
+	    .unused = troubled == CFG_DAEMON_OUTSIDER, .loss_permille = troubled == 3 ? 105 : 0,
 	    .mtu = node.mtu - link, .round_trip_ns = node.round_trip_ns };
 	if (node.link != CS_LINK_DOWN && troubled != 4 && !info->unused) {
 		info->tx_connected = troubled != 1;
@@ -149,7 +149,7 @@ static uint16_t
 host_peer_version(const struct cs_host *host, uint32_t node_id)
 {
 	(void) host;
-	return node_id == CFG_DAEMON_OLD ? 1 : 2;
+	return node_id == CFG_DAEMON_OUTSIDER ? 0 : cs_engine_descriptor.version;
 }
 
 static int

@@ -13,7 +13,7 @@
 
 #define CFG_DAEMON_NODES	100u	/* more than one page of a reply */
 #define CFG_DAEMON_LOCAL	7u
-#define CFG_DAEMON_OLD		11u	/* runs a version that cannot be killed */
+#define CFG_DAEMON_OUTSIDER	11u	/* a member that does not run the cfg engine */
 #define CFG_DAEMON_ENDED	42	/* the exit status after a command to shut down */
 
 extern pid_t cfg_daemon_pid;
@@ -23,7 +23,7 @@ extern uint32_t cfg_daemon_answer_ms;
 extern bool cfg_daemon_waits;
 /* Set it before the start: there are the links 0 and 2 to 7, with the addresses 10.LINK.0.ID from
  * link 2 on.  On link 2, node 1 does not hear us, node 2 is not heard, packets to node 3 get lost,
- * node 4 has no address, and the version of CFG_DAEMON_OLD does not use it. */
+ * node 4 has no address, and CFG_DAEMON_OUTSIDER does not use it. */
 extern bool cfg_daemon_has_links;
 
 void cfg_daemon_start(void);		/* sets COROSYNC_INSTANCE */

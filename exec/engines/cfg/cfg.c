@@ -382,7 +382,7 @@ cfg_expire(void *instance)
 const struct cs_engine cs_engine_descriptor = {
 	.abi = CS_ENGINE_ABI_3,
 	.service_id = 1,
-	.version = CFG_VERSION_PROBES,
+	.version = CFG_VERSION,
 	.name = "cfg",
 	.description = "corosync configuration service",
 	.subsystem = "CFG",

@@ -21,12 +21,6 @@
 
 #define SAY_AGAIN_NS	(60 * SEC_NS)	/* the same line, in a ring that changes often */
 
-static bool
-takes_part(const struct cfg *cfg, size_t at)
-{
-	return cfg->ops->peer_version(cfg->host, cfg->member[at].node_id) >= CFG_VERSION_RELOAD;
-}
-
 /* --- the versions of the configuration --- */
 
 static uint64_t
@@ -86,7 +80,7 @@ cfg_compare_send(struct cfg *cfg)
 		return;
 	cfg->compare.told = true;
 	for (size_t i = 0; i < cfg->member_count; i++)
-		count += takes_part(cfg, i);
+		count += cfg_runs_on(cfg, cfg->member[i].node_id);
 	if (count < 2)
 		return;
 	buf_put_u64(&out, hash_text(cfg->ops->config_common(cfg->host)));
@@ -157,7 +151,7 @@ cfg_hash_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 			cfg->compare.heard[i] = true;
 			cfg->compare.hash[i] = hash;
 		}
-		complete &= cfg->compare.heard[i] || !takes_part(cfg, i);
+		complete &= cfg->compare.heard[i] || !cfg_runs_on(cfg, cfg->member[i].node_id);
 	}
 	if (complete)
 		hashes_compare(cfg);

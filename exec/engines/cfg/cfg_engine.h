@@ -5,6 +5,7 @@
  */
 #ifndef EXEC_ENGINES_CFG_ENGINE_H
 #define EXEC_ENGINES_CFG_ENGINE_H
+#include <inttypes.h>
 #include <sys/queue.h>
 
 #include <corosync/corotypes.h>
@@ -40,13 +41,9 @@ enum cfg_message {
 };
 
 #define CFG_KEY_UNUSABLE	"the new key cannot be used"
+#define CFG_NO_ENGINE		"node %" PRIu32 " does not run the cfg engine"
 
-#define CFG_VERSION_KILL	2u	/* versions of this engine: kill messages */
-#define CFG_VERSION_RELOAD	3u	/* and those up to CFG_MESSAGE_DIFFERENCE */
-#define CFG_VERSION_KEY		4u	/* the secret key can change */
-#define CFG_VERSION_PATIENCE	5u
-#define CFG_VERSION_PROBES	6u
-#define CFG_VERSION_KEY_ONLY	6u
+#define CFG_VERSION	6u		/* of the engine; a 0.6.0 node acts on a lower one */
 
 struct cfg_client {
 	LIST_ENTRY(cfg_client) link;
@@ -78,7 +75,6 @@ enum cfg_reload_state {
 	CFG_RELOAD_SWITCHED,	/* other members may still send with the old key */
 };
 
-/* Nodes of 0.1.0 take all but CFG_VOTE_YES as a refusal. */
 enum cfg_vote {
 	CFG_VOTE_NO = 0,		/* the text says why */
 	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
@@ -211,10 +207,11 @@ void cfg_timer_set(struct cfg *cfg, enum cfg_timer timer, uint64_t after_ns);	/*
 void cfg_timers_arm(const struct cfg *cfg);	/* the engine has only one timer of the daemon */
 /* An empty text removes the key. */
 void cfg_text_store(const struct cfg *cfg, const char *key, const char *text);
-/* Whether the ring takes messages, and the versions of its members are known. */
+/* Whether the ring takes messages, and it is known which members run this engine. */
 bool cfg_ring_runs(const struct cfg *cfg);
-/* A member whose engine is older than that version, or 0. */
-uint32_t cfg_older_member(const struct cfg *cfg, uint16_t version);
+bool cfg_runs_on(const struct cfg *cfg, uint32_t node_id);	/* this engine, on a member */
+/* A member that does not run this engine, or 0. */
+uint32_t cfg_outsider(const struct cfg *cfg);
 /* Send a message of this ring, soon.  `body` is encoded already; `text` may be "". */
 void cfg_send(struct cfg *cfg, enum cfg_message type, const void *body, size_t len,
     const char *text);

@@ -10,8 +10,8 @@
  *	- if both addresses are in one network, or
  *	- in a reload, if the two nodes agree on that address now.
  *
- * For the second rule the list in ASK is followed by an empty line, where nodes of 0.1.0 end,
- * and by the addresses in use, as lines "was:ID.ringN_addr ADDRESS".
+ * For the second rule the list in ASK is followed by an empty line and by the addresses in use,
+ * as lines "was:ID.ringN_addr ADDRESS".
  */
 #include <inttypes.h>
 #include <string.h>

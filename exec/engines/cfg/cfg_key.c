@@ -21,14 +21,14 @@
 bool
 cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
-	const uint32_t older = cfg_older_member(cfg, CFG_VERSION_KEY);
+	const uint32_t outsider = cfg_outsider(cfg);
 	struct text text = text_begin(why, CFG_TEXT_MAX);
 
 	if (!cfg->reload.key_is_new)
 		return false;
-	if (older != 0)
-		text_add(&text, "the secret key or the cipher cannot change while node %" PRIu32
-		    " runs an older version; update it first", older);
+	if (outsider != 0)
+		text_add(&text, "the secret key or the cipher cannot change while " CFG_NO_ENGINE,
+		    outsider);
 	for (size_t i = 0; i < cfg->member_count && text.len == 0; i++)
 		if (cfg_list_lacks_node(list, cfg->member[i].node_id))
 			text_add(&text, "node %" PRIu32 " cannot be removed while the secret key "
@@ -46,8 +46,7 @@ cfg_is_key_only(const struct cfg *cfg)
 bool
 cfg_key_is_separable(const struct cfg *cfg)
 {
-	return cfg->reload.key_is_new && cfg->reload.keeps_cipher
-	    && cfg_older_member(cfg, CFG_VERSION_KEY_ONLY) == 0;
+	return cfg->reload.key_is_new && cfg->reload.keeps_cipher && cfg_outsider(cfg) == 0;
 }
 
 bool

@@ -35,10 +35,10 @@ kill_send(const struct cfg *cfg, uint32_t node_id, const void *reason, size_t re
 
 	if (member == NULL)
 		return CS_ERR_NOT_EXIST;
-	/* The versions of the other nodes are known after the synchronisation. */
+	/* The engines of the other nodes are known after the synchronisation. */
 	if (!cfg->ops->is_active(cfg->host))
 		return CS_ERR_TRY_AGAIN;
-	if (cfg->ops->peer_version(cfg->host, node_id) < CFG_VERSION_KILL)
+	if (!cfg_runs_on(cfg, node_id))
 		return CS_ERR_NOT_SUPPORTED;
 	buf_put_u8(&out, CFG_MESSAGE_KILL);
 	buf_put_u32(&out, node_id);

@@ -81,11 +81,17 @@ cfg_ring_runs(const struct cfg *cfg)
 	return cfg->ring_seq != 0 && cfg->ops->is_active(cfg->host);
 }
 
+bool
+cfg_runs_on(const struct cfg *cfg, uint32_t node_id)
+{
+	return cfg->ops->peer_version(cfg->host, node_id) != 0;
+}
+
 uint32_t
-cfg_older_member(const struct cfg *cfg, uint16_t version)
+cfg_outsider(const struct cfg *cfg)
 {
 	for (size_t i = 0; i < cfg->member_count; i++)
-		if (cfg->ops->peer_version(cfg->host, cfg->member[i].node_id) < version)
+		if (!cfg_runs_on(cfg, cfg->member[i].node_id))
 			return cfg->member[i].node_id;
 	return 0;
 }

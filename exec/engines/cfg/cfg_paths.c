@@ -92,8 +92,8 @@ enum cfg_verdict
 cfg_paths_begin(struct cfg *cfg, bool is_forced, char why[CFG_TEXT_MAX])
 {
 	struct cfg_paths *paths = &cfg->paths;
-	const uint32_t older = cfg_older_member(cfg, CFG_VERSION_PROBES);
-	const bool probes = !is_forced && older == 0;
+	const uint32_t outsider = cfg_outsider(cfg);
+	const bool probes = !is_forced && outsider == 0;
 	enum cs_paths_state state;
 	const int r = daemon_ask(cfg, CS_PATHS_BEGIN, probes ? round_id(cfg) : 0, &state,
 	    paths->own);
@@ -115,8 +115,8 @@ cfg_paths_begin(struct cfg *cfg, bool is_forced, char why[CFG_TEXT_MAX])
 	if (is_forced)
 		text_add(&own, "the new paths were not probed, because the reload was forced\n");
 	else
-		text_add(&own, "the new paths were not probed, because node %" PRIu32 " runs an "
-		    "older version\n", older);
+		text_add(&own, "the new paths were not probed, because " CFG_NO_ENGINE "\n",
+		    outsider);
 	return agree(cfg);
 }
 

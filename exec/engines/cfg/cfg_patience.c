@@ -112,16 +112,16 @@ sbd_is_quicker(const struct cfg *cfg)
 
 /* `ends`: all members do this, and end the patience that they have. */
 static void
-refuse(struct cfg *cfg, uint32_t node_id, bool is_old, bool ends)
+refuse(struct cfg *cfg, uint32_t node_id, bool lacks_engine, bool ends)
 {
 	struct text why = TEXT_NEW(CFG_WIRE_WHY_BYTES);
 
-	text_add(&why, "node %" PRIu32, node_id);
-	if (is_old)
-		text_add(&why, " runs an older version");
+	if (lacks_engine)
+		text_add(&why, CFG_NO_ENGINE, node_id);
 	else
-		text_add(&why, " runs sbd with an SBD_WATCHDOG_TIMEOUT that is not above the long "
-		    "silence of %" PRIu32 " ms", key_ms(cfg, CS_KEY_PATIENCE_LONG));
+		text_add(&why, "node %" PRIu32 " runs sbd with an SBD_WATCHDOG_TIMEOUT that is not "
+		    "above the long silence of %" PRIu32 " ms", node_id,
+		    key_ms(cfg, CS_KEY_PATIENCE_LONG));
 	caller_answer(cfg, CS_ERR_NOT_SUPPORTED, why.str);
 	if (!ends)
 		return;
@@ -252,9 +252,8 @@ cfg_patience_look(struct cfg *cfg)
 	struct cfg_patience *p = &cfg->patience;
 
 	if (cfg_ring_runs(cfg) && (p->level == CS_PATIENCE_ON || p->asked != 0 || p->caller != NULL)
-	    && cfg_older_member(cfg, CFG_VERSION_PATIENCE) != 0) {
-		refuse(cfg, cfg_older_member(cfg, CFG_VERSION_PATIENCE), /* is_old= */ true,
-		    /* ends= */ true);
+	    && cfg_outsider(cfg) != 0) {
+		refuse(cfg, cfg_outsider(cfg), /* lacks_engine= */ true, /* ends= */ true);
 		patience_end(cfg);
 		p->round = 0;
 	} else if (cfg_ring_runs(cfg) && p->wish_due) {
@@ -324,7 +323,7 @@ cfg_answer_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	for (size_t i = 0; i < cfg->member_count; i++)
 		p->heard[i] |= cfg->member[i].node_id == from ? says : 0;
 	if ((says & (SAYS_SBD | SAYS_OVER)) == SAYS_SBD)
-		refuse(cfg, from, /* is_old= */ false, /* ends= */ true);
+		refuse(cfg, from, /* lacks_engine= */ false, /* ends= */ true);
 	if (all_say(cfg, SAYS_DONE))
 		patience_end(cfg);
 	cfg_patience_look(cfg);
@@ -372,7 +371,8 @@ cfg_request_patience(struct cfg *cfg, struct cfg_client *client, const struct cs
 	    (unsigned int) cfg->ops->conn_uid(client->conn), seconds.flags);
 	p->caller = client;
 	if (seconds.flags > 0 && sbd_is_quicker(cfg)) {
-		refuse(cfg, cfg->ops->node_id(cfg->host), /* is_old= */ false, /* ends= */ false);
+		refuse(cfg, cfg->ops->node_id(cfg->host), /* lacks_engine= */ false,
+		    /* ends= */ false);
 		return;
 	}
 	p->caller_ns = now_of(cfg) + CONFIRM_NS;

@@ -175,7 +175,7 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 {
 	struct cfg_reload *reload = &cfg->reload;
 	char why[CFG_TEXT_MAX];
-	uint32_t older;
+	uint32_t outsider;
 
 	if (reload->state == CFG_RELOAD_PAUSED && reload->late.client_writes) {
 		cfg_text_store(cfg, ERROR_KEY, "another node has a newer file, and is reloading");
@@ -191,13 +191,12 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 	reload->caller = client;
 	reload->purpose = CFG_FOR_FILE;
 	reload->is_forced = request->function == CFG_CALL_RELOAD_FORCED;
-	older = cfg_older_member(cfg, CFG_VERSION_RELOAD);
-	if (older == 0) {
+	outsider = cfg_outsider(cfg);
+	if (outsider == 0) {
 		file_read(cfg);
 		return;
 	}
-	(void) snprintf(why, sizeof why, "node %" PRIu32 " runs an older version, which cannot "
-	    "reload its configuration: update it first", older);
+	(void) snprintf(why, sizeof why, CFG_NO_ENGINE ", so it cannot reload", outsider);
 	request_end(cfg, CS_ERR_NOT_SUPPORTED, why);
 }
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The text of a vote that agrees, which nodes of 0.1.0 ignore.  Its first line names the keys
- * that wait for a restart on that node.  The other lines are the addresses that its file has for
- * the asking node.  Behind NAT only these can show a mistake, so the asking node votes last.
+ * The text of a vote that agrees.  Its first line names the keys that wait for a restart on that
+ * node.  The other lines are the addresses that its file has for the asking node.  Behind NAT only
+ * these can show a mistake, so the asking node votes last.
  */
 #include <inttypes.h>
 #include <stdio.h>

@@ -48,8 +48,7 @@ witness_fits(const char *list)
 	return witness_id_make(id, node_id, nodes.count) == id;
 }
 
-/* Only a ring with all nodes can be the first to claim a witness.  An older version votes against
- * a witness, because its list lacks the keys. */
+/* Only a ring with all nodes can be the first to claim a witness. */
 static bool
 new_one_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
