@@ -143,14 +143,6 @@ host_event(struct cs_host *host, struct cs_conn *mock, uint32_t function,
 	return 0;
 }
 
-static uint16_t
-host_peer_version(const struct cs_host *mock, uint32_t node_id)
-{
-	const struct world_node *host = (const struct world_node *) mock;
-
-	return node_id == host->world->released_id ? 2 : cs_engine_descriptor.version;
-}
-
 static void
 host_safe_ahead(const struct cs_host *mock, uint32_t node_id,
     void (*show)(void *argument, const void *head, size_t len), void *argument)
@@ -562,7 +554,6 @@ world_restart(struct world *world, uint32_t node)
 	host->mock.ops.multicast = host_multicast;
 	host->mock.ops.reply = host_reply;
 	host->mock.ops.event = host_event;
-	host->mock.ops.peer_version = host_peer_version;
 	host->mock.ops.safe_ahead = host_safe_ahead;
 	mock_engine_start(&host->mock);
 }

@@ -95,7 +95,6 @@ struct world {
 	/* All rings until now; the index is the sequence number of the ring. */
 	struct world_ring *rings;
 	uint32_t ring_count, ring_size;
-	uint32_t released_id;		/* this node announces version 2 of the engine; 0: none */
 	bool try_again;			/* multicast() returns -EAGAIN at random */
 	/* Called when a connection has received events or a reply.  May be NULL. */
 	void (*on_events)(struct world *world, struct world_conn *conn, enum world_moment moment);

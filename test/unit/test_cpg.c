@@ -229,12 +229,12 @@ old_process_dies(struct world *world, char *ret_told, size_t size)
 
 /* A node delivers SAFE messages just before it dies.  The other nodes may get these messages only
  * in the transitional configuration.  Their clients must receive them, also after the process has
- * left the group.  Only beside a released node, in run 1, they lose the message between. */
+ * left the group. */
 START_TEST(last_safe_messages_of_a_dead_node)
 {
 	const char *const expected[] = {
-		_i == 0 ? "-3:12(3) =2 'one' 'two' 'three' " : "-3:12(3) =2 'one' 'three' ",
-		_i == 0 ? "'one' -3:12(3) =2 'two' 'three' " : "'one' -3:12(3) =2 'three' ",
+		"-3:12(3) =2 'one' 'two' 'three' ",
+		"'one' -3:12(3) =2 'two' 'three' ",
 		"'one' 'two' -3:12(3) =2 'three' ",
 		"'one' 'two' 'three' -3:12(3) =2 ",
 	};
@@ -245,7 +245,6 @@ START_TEST(last_safe_messages_of_a_dead_node)
 		struct world *world = world_new(3, seed);
 		size_t i = 0;
 
-		world->released_id = (uint32_t) _i;
 		old_process_dies(world, text, sizeof text);
 		while (i < 4 && strcmp(text, expected[i]) != 0)
 			i++;
@@ -618,7 +617,7 @@ main(void)
 	tcase_add_test(tc, join_send_leave);
 	tcase_add_test(tc, errors_of_join_and_leave);
 	tcase_add_test(tc, partition_and_merge);
-	tcase_add_loop_test(tc, last_safe_messages_of_a_dead_node, 0, 2);
+	tcase_add_test(tc, last_safe_messages_of_a_dead_node);
 	tcase_add_test(tc, last_messages_of_a_new_process);
 	tcase_add_test(tc, aborted_synchronisation_adds_no_member);
 	tcase_add_test(tc, death_during_synchronisation);

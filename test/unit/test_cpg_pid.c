@@ -27,8 +27,7 @@ world_ready(void)
 	return world;
 }
 
-/* Connects a client whose library reports `own_pid`, or 0 for an older library, which reports
- * none. */
+/* Connects a client whose library reports `own_pid`. */
 static struct world_conn *
 client(struct world *world, pid_t kernel_pid, uint32_t own_pid, uint32_t *ret_pid)
 {
@@ -42,8 +41,7 @@ client(struct world *world, pid_t kernel_pid, uint32_t own_pid, uint32_t *ret_pi
 	return conn;
 }
 
-/* Joins a group.  Returns the number that the group uses, even if the client's library ignores
- * it. */
+/* Joins a group.  Returns the number that the group uses. */
 static cs_error_t
 join(struct world *world, struct world_conn *conn, uint32_t *ret_said, uint32_t *ret_pid)
 {
@@ -95,9 +93,6 @@ START_TEST(kernel_decides_inside)
 	ck_assert_int_eq(join(world, client(world, getpid(), other, &pid), &said, &known), CS_OK);
 	ck_assert_uint_eq(pid, (uint32_t) getpid());
 	ck_assert_uint_eq(known, (uint32_t) getpid());
-	/* The library is an older one. */
-	(void) client(world, (pid_t) other, 0, &pid);
-	ck_assert_uint_eq(pid, other);
 	world_free(world);
 }
 END_TEST
@@ -106,7 +101,7 @@ START_TEST(client_outside_gets_no_used_pid)
 {
 	struct world *world = world_ready();
 	uint32_t pid, said, known, free_pid = pid_free(), taken = (uint32_t) getppid();
-	struct world_conn *honest, *liar, *old[2];
+	struct world_conn *honest, *liar;
 
 	honest = client(world, 0, free_pid, &pid);
 	ck_assert_uint_eq(pid, free_pid);
@@ -118,14 +113,6 @@ START_TEST(client_outside_gets_no_used_pid)
 	ck_assert_int_eq(join(world, liar, &said, &known), CS_OK);
 	ck_assert_uint_eq(known, pid);
 	ck_assert_uint_eq(said, pid);
-	/* Two programs with older libraries can also be in one group. */
-	for (int i = 0; i < 2; i++) {
-		old[i] = client(world, 0, 0, &pid);
-		ck_assert_uint_ge(pid, PID_LIMIT);
-		ck_assert_int_eq(join(world, old[i], &said, &known), CS_OK);
-		ck_assert_uint_eq(known, pid);
-		ck_assert_uint_eq(said, 0);
-	}
 	world_free(world);
 }
 END_TEST

@@ -249,8 +249,7 @@ call_open(struct cpg_engine *engine, struct cpg_client *client, const struct cpg
 	};
 
 	client->flags = open->flags;
-	if (open->own_pid != 0)
-		cpg_pid_set(engine, client, open->own_pid);
+	cpg_pid_set(engine, client, open->own_pid);
 	opened.pid = client->pid;
 	engine->ops->reply(engine->host, client->conn, &opened, sizeof opened);
 }

@@ -189,8 +189,8 @@ last_word_take(struct cpg_engine *engine, struct cpg_departed *sender,
 	cs_assert(sender->is_counted || sender->safe_count == 0);
 	if (completes_safe(message) && sender->safe_count > 0)
 		sender->safe_count--;
-	if (message->safe || !engine->all_keep_prefix)
-		return message->safe;
+	if (message->safe)
+		return true;
 	if (!sender->is_counted) {
 		engine->ops->safe_ahead(engine->host, sender->node_id, safe_count, &search);
 		cpg_state_departed_counted(engine->state, sender->node_id);
@@ -327,8 +327,6 @@ cpg_sync_activate(void *instance)
 	struct cpg_client *client;
 
 	cpg_state_activate(engine->state);
-	engine->all_keep_prefix = cpg_older_node(engine, CPG_VERSION_PREFIX) == 0;
-	cpg_locals_check(engine);
 	LIST_FOREACH(client, &engine->clients, link)
 		if ((client->flags & CPG_WIRE_WANT_TOTEM) != 0)
 			cpg_event_totem(engine, client);

@@ -30,9 +30,6 @@
  * still delivered to their group, after the leave.  So is all that such a process has sent before
  * its last SAFE message, because members must get a prefix of its messages.  The rest is dropped,
  * so programs that send only AGREED messages never hear from a process that is no member.
- *
- * Versions before CPG_VERSION_PREFIX drop all of these AGREED messages.  Members must deliver the
- * same, so all do that after an activation with such a node.
  */
 #ifndef ENGINES_CPG_ENGINE_H
 #define ENGINES_CPG_ENGINE_H
@@ -47,10 +44,7 @@
 #include "exec/engines/cpg/cpg_group.h"
 #include "exec/engines/cpg/cpg_message.h"
 
-#define CPG_VERSION		3u	/* of the engine */
-#define CPG_VERSION_CROWD	2u
-#define CPG_VERSION_PREFIX	3u
-#define CPG_V1_PROCESSES_MAX	2048u	/* version 1 ignores further processes of a node */
+#define CPG_VERSION		3u	/* of the engine; a 0.6.0 node acts on a lower one */
 #define CPG_GROUP_LOCALS_MAX	2048u	/* then a change of the group writes 50 MB */
 #define CPG_LOCAL_BUCKETS	4096u
 
@@ -91,7 +85,7 @@ struct cpg_local {
 struct cpg_client {
 	struct cs_conn *conn;
 	uint32_t pid;			/* as groups know it */
-	uint32_t own_pid;		/* what its getpid() says; 0: an older library */
+	uint32_t own_pid;		/* what its getpid() says; 0: it has not said yet */
 	uint32_t flags;			/* CPG_WIRE_WANT_... */
 	struct cpg_local *local;	/* NULL: in no group */
 	bool join_waits;		/* a join waits until the process has left its old group */
@@ -125,7 +119,6 @@ struct cpg_engine {
 	size_t joinlist_index;		/* own processes that this round has already sent */
 	struct cpg_lane lanes[CPG_LANES];
 	bool lanes_wait;		/* something may wait in them */
-	bool all_keep_prefix;		/* at the last activation, all had CPG_VERSION_PREFIX */
 	struct cpg_counters counters;
 };
 
@@ -146,12 +139,8 @@ int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const
 struct cpg_local *cpg_local_find(const struct cpg_engine *engine, uint32_t id);
 struct cpg_local *cpg_local_find_named(const struct cpg_engine *engine, uint32_t pid,
     const struct cpg_group_name *name);
-/* A member of the ring whose engine is older than that version, or 0. */
-uint32_t cpg_older_node(const struct cpg_engine *engine, uint16_t version);
 /* Whether one more process may join that group. */
 bool cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name *name);
-/* Logs it if a member of the ring ignores some of the processes here. */
-void cpg_locals_check(const struct cpg_engine *engine);
 void cpg_local_add(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_local_free(struct cpg_engine *engine, struct cpg_local *local);
 struct cpg_lane *cpg_lane_of(struct cpg_engine *engine, const struct cpg_group_name *name);

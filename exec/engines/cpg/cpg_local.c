@@ -5,7 +5,6 @@
  * and all may come or go at once, so nothing here goes through all.
  */
 #include <stdlib.h>
-#include <syslog.h>
 
 #include "exec/engines/cpg/cpg_engine.h"
 
@@ -41,21 +40,6 @@ cpg_local_find_named(const struct cpg_engine *engine, uint32_t pid,
 	return local;
 }
 
-uint32_t
-cpg_older_node(const struct cpg_engine *engine, uint16_t version)
-{
-	size_t count;
-	const struct cs_member *nodes = cpg_state_nodes(engine->state, &count);
-
-	for (size_t i = 0; i < count; i++) {
-		const uint16_t theirs = engine->ops->peer_version(engine->host, nodes[i].node_id);
-
-		if (theirs != 0 && theirs < version)
-			return nodes[i].node_id;
-	}
-	return 0;
-}
-
 static bool
 group_is_full(const struct cpg_engine *engine, const struct cpg_group_name *name)
 {
@@ -71,20 +55,10 @@ group_is_full(const struct cpg_engine *engine, const struct cpg_group_name *name
 bool
 cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name *name)
 {
-	return engine->local_count < CPG_V1_PROCESSES_MAX
-	    || (engine->local_count < CPG_PROCESSES_MAX
-	    && cpg_older_node(engine, CPG_VERSION_CROWD) == 0 && !group_is_full(engine, name));
-}
-
-void
-cpg_locals_check(const struct cpg_engine *engine)
-{
-	const uint32_t older = cpg_older_node(engine, CPG_VERSION_CROWD);
-
-	if (engine->local_count > CPG_V1_PROCESSES_MAX && older != 0)
-		engine->ops->log(engine->host, LOG_ERR, "Node %u has an older version, which sees "
-		    "only %u of the %zu group members on this node.  Upgrade it.",
-		    older, CPG_V1_PROCESSES_MAX, engine->local_count);
+	/* With fewer processes no group is full, which saves the search. */
+	if (engine->local_count < CPG_GROUP_LOCALS_MAX)
+		return true;
+	return engine->local_count < CPG_PROCESSES_MAX && !group_is_full(engine, name);
 }
 
 void

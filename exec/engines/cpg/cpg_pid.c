@@ -113,9 +113,7 @@ cpg_pid_yield(struct cpg_engine *engine, struct cpg_client *client, const struct
 {
 	uint32_t kernel_pid = (uint32_t) engine->ops->conn_pid(client->conn);
 
-	/* An older library does not learn of another number. */
-	if (client->own_pid == 0
-	    || (kernel_pid != 0 && kernel_pid == (uint32_t) engine->ops->conn_pid(other->conn)))
+	if (kernel_pid != 0 && kernel_pid == (uint32_t) engine->ops->conn_pid(other->conn))
 		return false;
 	client->pid = pid_other(engine, kernel_pid);
 	return true;
