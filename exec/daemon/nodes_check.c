@@ -81,12 +81,11 @@ member_check(const struct daemon *d, const struct plan_view *next, size_t at, ui
     char *why)
 {
 	const uint32_t node_id = next->plan->ids[at];
-	const bool has_one_link = !totem_peer(shell_totem(d->shell), node_id).has_links;
 	int needed;
 
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
 		kept &= (uint8_t) ~(!local_has_link(next->config, at, link) << link);
-	needed = has_one_link && (kept & 1) == 0 ? 0 : link_needed(d->shell, node_id, kept);
+	needed = link_needed(d->shell, node_id, kept);
 	if (needed < 0)
 		return 0;
 	if (address_fails(d, next, (uint32_t) needed, why))
@@ -95,9 +94,6 @@ member_check(const struct daemon *d, const struct plan_view *next, size_t at, ui
 		why_add(why, "link %d cannot change its address family with this transport; add "
 		    "the addresses as a further link first, or stop all daemons and start them "
 		    "with the new file", needed);
-	else if (has_one_link)
-		why_add(why, "link 0 cannot be removed, because node %" PRIu32 " runs an older "
-		    "version, which has no other link; update it first", node_id);
 	else
 		why_add(why, "link %d cannot be removed, because no other working path between "
 		    "node %" PRIu32 " and node %" PRIu32 " would remain; add or repair another "

@@ -21,18 +21,11 @@ static const char *const of_file[] = {
 
 /* --- checking a file ------------------------------------------------------------------------- */
 
-static bool
-has_all_links(const struct daemon *d)
-{
-	return totem_ring_level(shell_totem(d->shell)) >= TOTEM_LEVEL_LINKS;
-}
-
 static int
-lists_make(const struct config *config, struct kv *keys, struct reload_lists *lists)
+common_make(const struct config *config, struct kv *keys, char **ret_list)
 {
-	lists->one_link = reload_list_make(config, keys, /* all_links= */ false, "");
-	lists->all_links = reload_list_make(config, keys, /* all_links= */ true, "");
-	return lists->one_link == NULL || lists->all_links == NULL ? -ENOMEM : 0;
+	*ret_list = reload_list_make(config, keys, "");
+	return *ret_list == NULL ? -ENOMEM : 0;
 }
 
 /* Returns `error`.  Line 0 means the whole file. */
@@ -94,9 +87,9 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 
 	if (r == 0) {
 		reload_key_tell(d, file, &told, &print);
-		list = reload_list_make(&file->config, file->keys, has_all_links(d), print.str);
+		list = reload_list_make(&file->config, file->keys, print.str);
 		told.common = list;
-		r = list == NULL ? -ENOMEM : lists_make(&file->config, file->keys, &file->common);
+		r = list == NULL ? -ENOMEM : common_make(&file->config, file->keys, &file->common);
 	}
 	if (r == 0)
 		r = reload_fixed_keep(&d->config, reload->keys, file);
@@ -218,7 +211,7 @@ reload_use(struct reload *reload)
 {
 	struct reload_file *next = reload->next;
 	struct kv *store = reload->daemon->store, *before = reload->keys;
-	const struct reload_lists lists_before = reload->common;
+	char *const common_before = reload->common;
 	int r;
 
 	if (next == NULL || reload_key_use(reload->daemon, next) < 0)
@@ -254,7 +247,7 @@ reload_use(struct reload *reload)
 	reload->keys = next->keys;
 	next->keys = before;
 	reload->common = next->common;
-	next->common = lists_before;
+	next->common = common_before;
 	(void) reload_file_free(next);
 	return r;
 }
@@ -276,7 +269,7 @@ reload_use_key_only(struct reload *reload)
 const char *
 reload_common(const struct reload *reload)
 {
-	return has_all_links(reload->daemon) ? reload->common.all_links : reload->common.one_link;
+	return reload->common;
 }
 
 /* --- beginning and end ----------------------------------------------------------------------- */
@@ -294,7 +287,7 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 	r = reload->keys == NULL ? -ENOMEM : daemon_keys_of_file(reload->keys, &d->config,
 	    d->config_text, d->config_len);
 	if (r == 0)
-		r = lists_make(&d->config, reload->keys, &reload->common);
+		r = common_make(&d->config, reload->keys, &reload->common);
 	if (r == 0)
 		r = reload_follow_begin(reload);
 	if (r < 0) {
@@ -319,8 +312,7 @@ reload_free(struct reload *reload)
 	reload_follow_end(reload);
 	reload_copy_remove(reload->daemon);
 	reload->keys = kv_free(reload->keys);
-	free(reload->common.one_link);
-	free(reload->common.all_links);
+	free(reload->common);
 	free(reload);
 	return NULL;
 }

@@ -3,9 +3,6 @@
  *
  * What must be equal on all nodes, as a list that nodes can compare.  Nodes are named by their ids,
  * since the order of the node list does not matter.  A value that equals the default is left out.
- *
- * Versions with one link write the port, ttl and broadcast of link 0 for each link.  While such a
- * node is a member, all nodes do the same.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -54,8 +51,8 @@ is_inherited_port(const struct config *config, const struct config_key *row)
 
 /* The value as all nodes write it.  False: it equals the default. */
 static bool
-value_make(const struct config *config, bool all_links, const char *key,
-    const struct cs_value *value, char *text, size_t size)
+value_make(const struct config *config, const char *key, const struct cs_value *value,
+    char *text, size_t size)
 {
 	const struct config_key *row = config_change_row(key);
 	const void *base = config;
@@ -68,7 +65,7 @@ value_make(const struct config *config, bool all_links, const char *key,
 	    || (row->scope != CONFIG_SCOPE_ROOT && row->scope != CONFIG_SCOPE_LINK))
 		return true;
 	if (row->scope == CONFIG_SCOPE_LINK)
-		base = &config->link[all_links ? config_change_link(key) : 0];
+		base = &config->link[config_change_link(key)];
 	number = config_key_number(row, base);
 	if (base == &config->link[0] && is_inherited_port(config, row))
 		number = config->inherited_port;
@@ -116,7 +113,7 @@ list_print(struct kv *list)
 }
 
 char *
-reload_list_make(const struct config *config, struct kv *keys, bool all_links, const char *print)
+reload_list_make(const struct config *config, struct kv *keys, const char *print)
 {
 	char name[CS_STORE_KEY_MAX * 2], text[CONFIG_LINE_MAX + 1], *list;
 	struct kv *sorted = kv_new(KV_CLIENT_BYTES_MAX);
@@ -128,7 +125,7 @@ reload_list_make(const struct config *config, struct kv *keys, bool all_links, c
 		r = kv_set_text(sorted, CS_LIST_KEY_PRINT, print);
 	while (r != -ENOMEM && kv_next(keys, "", key, &key, &value) == 0) {
 		if (!config_change_is_common(key)
-		    || !value_make(config, all_links, key, &value, text, sizeof text))
+		    || !value_make(config, key, &value, text, sizeof text))
 			continue;
 		name_make(config, key, name, sizeof name);
 		r = kv_set_text(sorted, name, text);

@@ -33,12 +33,6 @@ struct reload_fixed {
 	bool splits;				/* all nodes must restart together */
 };
 
-/* The settings that must be equal on all nodes, as lines "name value". */
-struct reload_lists {
-	char *one_link;		/* for a ring with a member that knows only one link */
-	char *all_links;
-};
-
 /* One configuration file. */
 struct reload_file {
 	struct config config;
@@ -46,7 +40,7 @@ struct reload_file {
 	char *text;
 	size_t len;
 	struct kv *keys;		/* as programs see them */
-	struct reload_lists common;
+	char *common;			/* the settings that must be equal on all nodes */
 	int result;			/* of reading it */
 	struct reload_fixed fixed;
 	struct start_lookups lookups;
@@ -59,7 +53,7 @@ struct reload_file {
 struct reload {
 	struct daemon *daemon;
 	struct kv *keys;		/* of the file in use */
-	struct reload_lists common;	/* the same, as lists for other nodes */
+	char *common;			/* the same, as a list for other nodes */
 	struct reload_file *next;	/* was read and can be applied; or NULL */
 	struct kv_owner owner;		/* of the trackers below */
 	uint64_t track[2];		/* totem and logging */
@@ -86,8 +80,7 @@ int reload_fixed_keep(const struct config *now, struct kv *keys, struct reload_f
 
 /* reload_common.c: `print` is that of a new secret key, or "".  The caller frees the list.  NULL:
  * there is no memory. */
-char *reload_list_make(const struct config *config, struct kv *keys, bool all_links,
-    const char *print);
+char *reload_list_make(const struct config *config, struct kv *keys, const char *print);
 /* The text of a value of the store. */
 void reload_value_text(const struct cs_value *value, char *text, size_t size);
 

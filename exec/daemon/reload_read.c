@@ -34,8 +34,7 @@ reload_file_free(struct reload_file *file)
 	config_reports_done(&file->reports);
 	file->keys = kv_free(file->keys);
 	file->key = crypto_free(file->key);
-	free(file->common.one_link);
-	free(file->common.all_links);
+	free(file->common);
 	free(file->lookups.machine);
 	free(file->lookups.answers);
 	free(file->text);

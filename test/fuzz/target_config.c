@@ -121,11 +121,11 @@ list_check(struct reload_file *file, struct kv *keys)
 	static struct daemon daemon;
 	struct cs_config_file told = { .error = 0 };
 	struct text print = TEXT_NEW(80);
-	char *common = reload_list_make(&file->config, keys, true, ""), *list;
+	char *common = reload_list_make(&file->config, keys, ""), *list;
 	size_t at = 0;
 
 	reload_key_tell(&daemon, file, &told, &print);
-	list = reload_list_make(&file->config, keys, true, print.str);
+	list = reload_list_make(&file->config, keys, print.str);
 	FUZZ_REQUIRE(common != NULL && list != NULL);
 	while (common[at] != '\0' && strncmp(list + at, line, strlen(line)) != 0)
 		at += strcspn(common + at, "\n") + 1;
@@ -156,7 +156,6 @@ reloads_check(const char *text, size_t len)
 
 	if (keys == NULL)
 		return;
-	free(reload_list_make(&fuzzed.config, keys, /* all_links= */ false, ""));
 	list_check(&fuzzed, keys);
 	other.keys = keys_make(&other.config, OTHER_TEXT, strlen(OTHER_TEXT));
 	fuzzed.keys = keys;

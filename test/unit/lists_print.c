@@ -5,7 +5,6 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "exec/address/start.h"
 #include "exec/base/assert.h"
@@ -34,18 +33,14 @@ lists_print(const char *file)
 	struct kv *keys = kv_new(KV_CLIENT_BYTES_MAX);
 	struct config_reports reports;
 	size_t len;
-	char *text, *all, *one;
+	char *text, *list;
 
 	cs_assert(keys != NULL && config_reports_init(&reports) == 0);
 	if (config_load_text(&config, file, &reports, &text, &len) == 0) {
 		cs_assert(daemon_keys_of_file(keys, &config, text, len) == 0);
-		all = reload_list_make(&config, keys, /* all_links= */ true, "");
-		one = reload_list_make(&config, keys, /* all_links= */ false, "");
-		printf("== %s\n%s", file, all);
-		if (strcmp(one, all) != 0)
-			printf("-- beside a node with one link\n%s", one);
-		free(all);
-		free(one);
+		list = reload_list_make(&config, keys, "");
+		printf("== %s\n%s", file, list);
+		free(list);
 	}
 	config_reports_done(&reports);
 	(void) kv_free(keys);
