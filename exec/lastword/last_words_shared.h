@@ -46,15 +46,4 @@ struct last_words_page {
 	struct last_words_message message[2];
 	uint32_t current;		/* atomic */
 };
-
-/* Format 1, which has one link. */
-struct last_words_page_1 {
-	struct last_words_head head;
-	struct last_words_message_1 {
-		struct last_words_link link;
-		uint8_t frame[LAST_WORDS_BYTES_MAX];
-		size_t len;
-	} message[2];
-	uint32_t current;		/* atomic */
-};
 #endif

@@ -86,25 +86,10 @@ message_send(const struct last_words_message *message)
 }
 
 static const struct last_words_message *
-message_of_format_1(const struct last_words_page_1 *page)
-{
-	static struct last_words_message message;
-	const struct last_words_message_1 *old
-	    = &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE) % 2];
-
-	message.link[0] = old->link;
-	memcpy(message.frame, old->frame, sizeof message.frame);
-	message.len = old->len;
-	return &message;
-}
-
-static const struct last_words_message *
 message_find(const struct last_words_head *head)
 {
 	const struct last_words_page *page = (const void *) head;
 
-	if (head->format == 1)
-		return message_of_format_1((const void *) head);
 	return &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE) % 2];
 }
 
@@ -138,15 +123,6 @@ death_wait(void)
 	return true;
 }
 
-/* 0: the format is unknown. */
-static size_t
-format_bytes(uint32_t format)
-{
-	if (format == 1)
-		return sizeof(struct last_words_page_1);
-	return format == LASTWORD_FORMAT ? sizeof(struct last_words_page) : 0;
-}
-
 static struct last_words_head *
 page_map(void)
 {
@@ -160,7 +136,8 @@ page_map(void)
 	page = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, LASTWORD_FD_PAGE, 0);
 	if (page == MAP_FAILED)
 		return NULL;
-	if (page->size == size && size == format_bytes(page->format))
+	if (page->format == LASTWORD_FORMAT && page->size == size
+	    && size == sizeof(struct last_words_page))
 		return page;
 	(void) munmap(page, size);
 	return NULL;

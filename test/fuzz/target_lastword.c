@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Fuzzes the page of the last words in both formats.  A daemon that dies may have damaged it.  The
- * source of the program is included, and its system calls are replaced, so nothing is sent.
+ * Fuzzes the page of the last words.  A daemon that dies may have damaged it.  The source of
+ * the program is included, and its system calls are replaced, so nothing is sent.
  */
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -41,18 +41,16 @@ int lastword_main(int argc, char **argv);
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static uint8_t *pages[LASTWORD_FORMAT];
 	struct input in = { data, len };
-	const uint32_t format = 1 + input_number(&in, 1) % LASTWORD_FORMAT;
-	const struct last_words_head head = { format, (uint32_t) format_bytes(format), 0, 0,
+	const uint32_t format = input_number(&in, 1) == UINT8_MAX ? 1 : LASTWORD_FORMAT;
+	const struct last_words_head head = { format, sizeof(struct last_words_page), 0, 0,
 		PTHREAD_MUTEX_INITIALIZER };
 	const struct last_words_head *page;
 	size_t at[CHANGES_MAX], count;
 
 	memory_bytes = head.size;
-	if (pages[format - 1] == NULL)
-		pages[format - 1] = calloc(1, memory_bytes);
-	memory = pages[format - 1];
+	if (memory == NULL)
+		memory = calloc(1, memory_bytes);
 	FUZZ_REQUIRE(memory != NULL);
 	memcpy(memory, &head, sizeof head);
 	/* Places are counted from the end of a link or of the page, where the lengths are. */
@@ -66,6 +64,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		memcpy(memory + at[count], &value, sizeof value);
 	}
 	page = page_map();
+	FUZZ_REQUIRE(page == NULL || page->format == LASTWORD_FORMAT);
 	if (page != NULL)
 		message_send(message_find(page));
 	while (count > 0)

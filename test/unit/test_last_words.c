@@ -184,15 +184,17 @@ START_TEST(message_takes_all_links_with_their_marks)
 }
 END_TEST
 
-/* The page of a released daemon, written out here so that it cannot follow the header. */
+/* The page of a 0.6.0 daemon, written out here so that it cannot follow the header. */
 struct released_page {
 	uint32_t format, size;
 	int32_t policy, priority;
 	pthread_mutex_t alive;
 	struct {
-		struct net_address from, to[128];
-		size_t to_count;
-		uint8_t frame[128];
+		struct {
+			struct net_address from, to[128];
+			size_t to_count;
+		} link[8];
+		uint8_t dscp[8], frame[128];
 		size_t len;
 	} message[2];
 	uint32_t current;
@@ -201,8 +203,9 @@ struct released_page {
 /* The mutex is free, so the program takes the daemon for dead. */
 START_TEST(page_of_a_released_daemon_is_read)
 {
-	const struct released_page page = { .format = 1, .size = sizeof page, .current = 1,
-	    .message[1] = { local, { address[0], address[1] }, NODES, "old", 3 } };
+	const struct released_page page = { .format = 2, .size = sizeof page, .current = 1,
+	    .message[1] = { .link[0] = { local, { address[0], address[1] }, NODES },
+	    .frame = "old", .len = 3 } };
 	int fd = memfd_create("page", 0), never[2];
 	pid_t pid;
 
