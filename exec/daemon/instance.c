@@ -219,13 +219,9 @@ instance_pid_lock(struct instance *instance, pid_t *ret_holder)
 
 	if (path[0] == '\0')
 		return 0;
-	if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode)) {
-		/* The init script of version 0.1.0 leaves a link in the usual place.
-		 * Anything else, such as /dev/null, must not be removed at the end. */
-		if (!S_ISLNK(st.st_mode) || strcmp(path, USUAL_PID_FILE) != 0)
-			return -EEXIST;
-		(void) unlink(path);
-	}
+	/* The file is removed at the end, which must not happen to /dev/null, for example. */
+	if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode))
+		return -EEXIST;
 	return file_lock(path, &instance->pid_fd, ret_holder);
 }
 

@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "exec/address/plan_file.h"
@@ -208,39 +207,26 @@ comparison_end(const struct comparison *c)
 }
 
 /* Copying tools can keep the time of a file's last change, but not that of its inode. */
+/* Without the fingerprint of the key in use, no change can be shown. */
 static bool
-arrived_after(const struct stat *key, const struct stat *copy)
-{
-	return key->st_ctim.tv_sec > copy->st_mtim.tv_sec
-	    || (key->st_ctim.tv_sec == copy->st_mtim.tv_sec
-	    && key->st_ctim.tv_nsec > copy->st_mtim.tv_nsec);
-}
-
-/* An older daemon leaves no fingerprint.  It has read its key before it wrote the copy `used`. */
-static bool
-is_key_file_new(const struct daemon *d, const struct crypto *key, const char *used)
+is_key_file_new(const struct daemon *d, const struct crypto *key)
 {
 	uint8_t print[CRYPTO_PRINT_BYTES];
 	char path[COPY_PATH_MAX];
-	struct stat copy, file;
 	bool has_print;
 	FILE *from;
 
-	if (stat(used, &copy) != 0 || stat(daemon_key_path(&d->config), &file) != 0)
-		return false;
 	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
 	    copy_name[RELOAD_COPY_KEY]);
 	from = fopen(path, "re");
 	has_print = from != NULL && fread(print, sizeof print, 1, from) == 1;
 	if (from != NULL)
 		(void) fclose(from);
-	return has_print ? memcmp(print, crypto_print(key), sizeof print) != 0
-	    : arrived_after(&file, &copy);
+	return has_print && memcmp(print, crypto_print(key), sizeof print) != 0;
 }
 
 static void
-key_compare(const struct daemon *d, const struct reload_file *now, const char *path,
-    struct comparison *comparison)
+key_compare(const struct daemon *d, const struct reload_file *now, struct comparison *comparison)
 {
 	const bool own_file = d->config.sealing.key[0] == '\0';
 	struct config_change change = { "totem.key", "a secret", "another secret" };
@@ -251,7 +237,7 @@ key_compare(const struct daemon *d, const struct reload_file *now, const char *p
 	if (now->key == NULL || d->config.cipher != now->config.cipher
 	    || daemon_key_load(&d->config, &next, why) < 0)
 		return;
-	equal = daemon_key_equal(now->key, next) && !(own_file && is_key_file_new(d, next, path));
+	equal = daemon_key_equal(now->key, next) && !(own_file && is_key_file_new(d, next));
 	(void) crypto_free(next);
 	if (equal)
 		return;
@@ -260,7 +246,7 @@ key_compare(const struct daemon *d, const struct reload_file *now, const char *p
 	change_print(comparison, &change);
 }
 
-/* Returns the settings that decide what needs a restart.  Earlier versions leave no second copy. */
+/* Returns the settings that decide what needs a restart.  Their copy may be missing. */
 static const struct config *
 started_load(const struct daemon *d, struct reload_file *started, struct reload_file *now)
 {
@@ -294,7 +280,7 @@ reload_compare_print(struct daemon *d, struct json_object *changes)
 		    d->config_len) == 0) {
 			while (reload_change_next(now->keys, next, &change))
 				change_print(&comparison, &change);
-			key_compare(d, now, path, &comparison);
+			key_compare(d, now, &comparison);
 			comparison.breaks_link = config_link_fault_new(&now->config, &d->config,
 			    &d->reports) != NULL;
 			comparison_end(&comparison);
