@@ -7,8 +7,7 @@
  * the rest when that is most of it.  So a stream never loses its pages.
  *
  * A ring is trimmed only while it is empty and its producer does not write.  The daemon writes the
- * events itself.  For the ring to the daemon it takes the client's lock (link.h).  Older libraries
- * have no such lock: then the daemon only unmaps the pages, and they stay with the client.
+ * events itself.  For the ring to the daemon it takes the client's lock (link.h).
  */
 #include "config.h"
 #include <errno.h>
@@ -37,13 +36,13 @@ wear_look(struct ipc_wear *wear, const struct ipc_ring *ring)
  * refuses the advice for locked memory.  The whole mapping is unlocked, so that it is not split. */
 static size_t
 ring_trim(const struct ipc_conn *conn, const struct ipc_ring *ring, struct ipc_wear *wear,
-    uint32_t keep, int advice)
+    uint32_t keep)
 {
 	const size_t bytes = wear->bytes - keep;
 
-	if (madvise(ring->data + keep, ring->size - keep, advice) < 0 && errno == EINVAL
+	if (madvise(ring->data + keep, ring->size - keep, MADV_REMOVE) < 0 && errno == EINVAL
 	    && munlock(conn->page, conn->map_bytes) == 0) {
-		(void) madvise(ring->data + keep, ring->size - keep, advice);
+		(void) madvise(ring->data + keep, ring->size - keep, MADV_REMOVE);
 		(void) mlock2(conn->page, conn->map_bytes, MLOCK_ONFAULT);
 	}
 	wear->bytes = keep;
@@ -58,7 +57,7 @@ events_trim(struct ipc_conn *conn)
 	if (keep == 0 || ipc_ring_used(&conn->to_client) != 0)
 		return 0;
 	ipc_ring_rebase(&conn->to_client);
-	return ring_trim(conn, &conn->to_client, &conn->to_client_wear, keep, MADV_REMOVE);
+	return ring_trim(conn, &conn->to_client, &conn->to_client_wear, keep);
 }
 
 static size_t
@@ -70,13 +69,10 @@ records_trim(struct ipc_conn *conn)
 
 	if (keep == 0)
 		return 0;
-	if (__atomic_load_n(lock, __ATOMIC_RELAXED) == IPC_LOCK_ABSENT)
-		return ring_trim(conn, &conn->to_daemon, &conn->to_daemon_wear, keep,
-		    MADV_DONTNEED);
 	if (!ipc_wish_change(lock, IPC_LOCK_FREE, IPC_LOCK_TAKEN))
 		return 0;
 	if (ipc_ring_empty(&conn->to_daemon))
-		bytes = ring_trim(conn, &conn->to_daemon, &conn->to_daemon_wear, keep, MADV_REMOVE);
+		bytes = ring_trim(conn, &conn->to_daemon, &conn->to_daemon_wear, keep);
 	__atomic_store_n(lock, IPC_LOCK_FREE, __ATOMIC_RELEASE);
 	return bytes;
 }

@@ -4,7 +4,6 @@
  * The members that the token may bypass: those that the configuration and all engines allow.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
@@ -31,8 +30,6 @@ engines_bypass_refusal(const struct engines *set, uint32_t node_id)
 
 		if (!spare_has(&host->spare, node_id))
 			return host->spare.why;
-		if (host->engine.abi < CS_ENGINE_ABI_4 && strcmp(host->engine.name, "cpg") == 0)
-			return "the cpg engine is too old to watch the groups that forbid it";
 		quorum_allows |= host->is_provider && host->spare.was_set;
 	}
 	return quorum_allows ? NULL : "the quorum provider does not say which members it needs";

@@ -238,7 +238,7 @@ START_TEST(a_stream_keeps_its_memory_and_a_trickle_does_not)
 }
 END_TEST
 
-/* A client that has the lock, or whose library has none, may be writing its next record. */
+/* A client that has the lock, or has not set it up yet, may be writing its next record. */
 START_TEST(records_lose_their_memory_only_under_the_lock)
 {
 	conn[0].page->send_lock = (uint32_t) _i;

@@ -23,8 +23,6 @@
 #define PREFIX		"resources.process."
 #define TIMEOUT_PREFIX	"runtime.patience."
 #define KEPT_MAX	64u		/* failed processes whose keys stay */
-/* What the first version of libsam sends. */
-#define PROCESS_BYTES	offsetof(struct sam_wire_process, question)
 
 struct supervisor {
 	LIST_ENTRY(supervisor) link;
@@ -281,8 +279,7 @@ process_take(struct sam *sam, struct supervisor *supervisor, const struct cs_req
 	const bool is_new = supervisor->pid == 0;
 	const pid_t pid = sam->ops->conn_pid(supervisor->conn);
 
-	memcpy(&supervisor->process, record->data,
-	    record->len < sizeof supervisor->process ? PROCESS_BYTES : sizeof supervisor->process);
+	memcpy(&supervisor->process, record->data, sizeof supervisor->process);
 	supervisor->process.name[SAM_WIRE_TEXT_BYTES - 1] = '\0';
 	supervisor->process.failure[SAM_WIRE_TEXT_BYTES - 1] = '\0';
 	if (is_new) {
@@ -319,7 +316,7 @@ sam_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 	struct sam *sam = instance;
 	struct supervisor *supervisor = sam->ops->conn_private(conn);
 
-	if (record->function == SAM_RECORD_PROCESS && record->len >= PROCESS_BYTES)
+	if (record->function == SAM_RECORD_PROCESS && record->len >= sizeof supervisor->process)
 		return process_take(sam, supervisor, record);
 	if (record->function == SAM_RECORD_PING) {
 		ping_answer(sam, supervisor);
