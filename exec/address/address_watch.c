@@ -179,7 +179,7 @@ news_send(const struct follower *follower, struct news news)
 static void
 mtu_look(const struct follower *follower, struct followed *f)
 {
-	struct ifreq request = { 0 };
+	struct ifreq request = {};
 
 	memcpy(request.ifr_name, f->name, sizeof f->name);
 	if (ioctl(follower->fd, SIOCGIFMTU, &request) < 0 || (uint32_t) request.ifr_mtu == f->mtu)

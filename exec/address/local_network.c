@@ -97,7 +97,7 @@ local_multicast(const struct config *config, uint32_t link, int family,
     struct net_address *ret_group)
 {
 	uint16_t low = (uint16_t) (totem_cluster_hash(config->cluster_name) + link);
-	struct net_address a = { 0 };
+	struct net_address a = {};
 	char text[INET6_ADDRSTRLEN];
 	bool known;
 

@@ -158,7 +158,7 @@ machine_is_called(const char *host_name, const char *name)
 static unsigned int
 mask_bits(const struct sockaddr *mask, int family)
 {
-	struct net_address a = { 0 };
+	struct net_address a = {};
 	const uint8_t *bytes;
 	unsigned int bits = 0;
 	size_t len;

@@ -35,7 +35,7 @@ resolve_allows(enum config_ip_version version, int family)
 bool
 resolve_numeric(const char *text, enum config_ip_version version, struct net_address *ret_address)
 {
-	struct net_address a = { 0 };
+	struct net_address a = {};
 
 	if (inet_pton(AF_INET, text, &a.sa.v4.sin_addr) == 1) {
 		a.sa.v4.sin_family = AF_INET;
