@@ -25,5 +25,5 @@ struct plan_file {
 
 void plan_file_print(FILE *to, const struct plan_view *view);
 /* `ret_file` begins as zeros.  False: the text is damaged, or of a later version. */
-bool plan_file_read(FILE *from, struct plan_file *ret_file);
+[[nodiscard]] bool plan_file_read(FILE *from, struct plan_file *ret_file);
 #endif

@@ -18,7 +18,7 @@
 
 void vq_spec_write(const struct vq_keys *keys, char ret_spec[VQ_SPEC_BYTES]);
 /* These read from a string, and advance `*at`.  False: it does not begin with such a thing. */
-bool vq_spec_read(const char **at, struct vq_keys *ret_keys);
+[[nodiscard]] bool vq_spec_read(const char **at, struct vq_keys *ret_keys);
 bool vq_spec_number(const char **at, uint32_t *ret_number);
 bool vq_spec_skip(const char **at, const char *word);
 #endif

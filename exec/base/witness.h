@@ -40,12 +40,13 @@ struct witness_entry {			/* all 0: the block is empty */
 uint64_t witness_id_make(uint64_t random, const uint32_t *node_ids, size_t count);
 void witness_head_encode(const struct witness_head *head, uint8_t data[WITNESS_DATA_BYTES]);
 /* False: this is no valid head. */
-bool witness_head_decode(const uint8_t data[WITNESS_DATA_BYTES], struct witness_head *ret_head);
+[[nodiscard]] bool witness_head_decode(const uint8_t data[WITNESS_DATA_BYTES],
+    struct witness_head *ret_head);
 void witness_entry_encode(uint64_t id, uint32_t block, const struct witness_entry *entry,
     uint8_t data[WITNESS_DATA_BYTES]);
 /* False: this is no valid block of that witness and number. */
-bool witness_entry_decode(uint64_t id, uint32_t block, const uint8_t data[WITNESS_DATA_BYTES],
-    struct witness_entry *ret_entry);
+[[nodiscard]] bool witness_entry_decode(uint64_t id, uint32_t block,
+    const uint8_t data[WITNESS_DATA_BYTES], struct witness_entry *ret_entry);
 /* The highest values in the blocks of `count` nodes from the place `first` on.  `blocks` has the
  * data of all blocks, with the head.  False: one of these blocks is not valid. */
 bool witness_highest(const struct witness_head *head, const uint8_t *blocks, uint32_t first,

@@ -15,6 +15,6 @@
 
 /* Returns the key's length or -errno; then `ret_why` says what is wrong and which command mends
  * it.  After a success it is empty, or a warning. */
-int key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX],
+[[nodiscard]] int key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX],
     char ret_why[KEY_FILE_WHY_MAX]);
 #endif

@@ -309,8 +309,8 @@ void ipc_conn_rest(struct ipc_conn *conn);
 
 /* conn.c */
 /* Both return 0, or -errno: refused.  The hello is checked first. */
-int ipc_hello_check(const struct ipc_hello *hello);
-int ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd);
+[[nodiscard]] int ipc_hello_check(const struct ipc_hello *hello);
+[[nodiscard]] int ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd);
 /* Do everything that is due for an open or closing connection.  The caller checks `cut` then. */
 void ipc_conn_turn(struct ipc_conn *conn);
 /* The connection is closing, and all its records were handled. */

@@ -14,10 +14,10 @@
 #define STATE_PATH_MAX	4096u
 
 /* At most `size` bytes; returns how many, or -errno. */
-ssize_t state_file_read(const char *path, void *data, size_t size);
+[[nodiscard]] ssize_t state_file_read(const char *path, void *data, size_t size);
 /* Replace the file atomically: written beside, synced, renamed, directory synced.  0 or -errno.
  * Not `durable`: only try whether it would work, without waiting for the disk; changes nothing. */
-int state_file_write(const char *dir, const char *name, const void *data, size_t len,
+[[nodiscard]] int state_file_write(const char *dir, const char *name, const void *data, size_t len,
     bool durable);
 /* Makes spare files, whose space state_file_write() uses when the disk is full. */
 void state_file_reserve(const char *dir);

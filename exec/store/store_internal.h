@@ -17,7 +17,7 @@ struct kv_value {
 	uint32_t users;
 	uint32_t type;
 	size_t len;
-	uint8_t data[];
+	uint8_t data[] __attribute__((counted_by(len)));
 };
 
 struct kv_tracker {

@@ -23,7 +23,7 @@ struct message {
 	uint32_t sender;
 	unsigned int partition;
 	size_t len;
-	uint8_t data[];
+	uint8_t data[] __attribute__((counted_by(len)));
 };
 
 extern const struct cs_engine cs_engine_descriptor;
@@ -48,16 +48,15 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee UNUSED, const s
     size_t iov_count)
 {
 	struct cluster *cluster = host->cluster;
-	struct message *message;
+	const size_t len = ipc_iov_len(iov, iov_count);
+	struct message *message = malloc(sizeof *message + len);
 
-	message = malloc(sizeof *message + ipc_iov_len(iov, iov_count));
 	if (message == NULL)
 		return -EAGAIN;
-	*message = (struct message) { .sender = host->id, .partition = host->partition };
-	for (size_t i = 0; i < iov_count; i++) {
-		memcpy(message->data + message->len, iov[i].iov_base, iov[i].iov_len);
-		message->len += iov[i].iov_len;
-	}
+	*message = (struct message) { .sender = host->id, .partition = host->partition,
+	    .len = len };
+	for (size_t i = 0, at = 0; i < iov_count; at += iov[i++].iov_len)
+		memcpy(message->data + at, iov[i].iov_base, iov[i].iov_len);
 	if (cluster->last != NULL)
 		cluster->last->next = message;
 	else

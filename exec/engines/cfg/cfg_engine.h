@@ -25,7 +25,7 @@
  *
  * because a message can wait until the next ring, where it means nothing.  Texts are at the end,
  * and have no zero byte. */
-enum cfg_message {
+enum cfg_message : uint8_t {
 	CFG_MESSAGE_KILL = 1,		/* cfg_kill.c */
 	CFG_MESSAGE_ASK = 2,		/* to reload: u64 number, the list of the asking node */
 	CFG_MESSAGE_VOTE = 3,		/* u32 asking node, u64 number, u8 enum cfg_vote, text */
@@ -75,7 +75,7 @@ enum cfg_reload_state {
 	CFG_RELOAD_SWITCHED,	/* other members may still send with the old key */
 };
 
-enum cfg_vote {
+enum cfg_vote : uint8_t {
 	CFG_VOTE_NO = 0,		/* the text says why */
 	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
 	CFG_VOTE_NEWER = 2,		/* no, because the file of the asking node is late */
@@ -253,12 +253,14 @@ bool cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_T
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
 bool cfg_is_key_only(const struct cfg *cfg);		/* the present request */
 bool cfg_key_is_separable(const struct cfg *cfg);	/* from the rest of the file */
-bool cfg_key_accept(struct cfg *cfg);	/* false: the file's new key cannot be used */
+/* False: the file's new key cannot be used. */
+[[nodiscard]] bool cfg_key_accept(struct cfg *cfg);
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */
 
 /* cfg_paths.c: these two return CFG_WAIT, CFG_APPLY to agree, or CFG_REFUSE and the reason. */
-enum cfg_verdict cfg_paths_begin(struct cfg *cfg, bool is_forced, char why[CFG_TEXT_MAX]);
-enum cfg_verdict cfg_paths_look(struct cfg *cfg, char why[CFG_TEXT_MAX]);
+[[nodiscard]] enum cfg_verdict cfg_paths_begin(struct cfg *cfg, bool is_forced,
+    char why[CFG_TEXT_MAX]);
+[[nodiscard]] enum cfg_verdict cfg_paths_look(struct cfg *cfg, char why[CFG_TEXT_MAX]);
 void cfg_paths_open(struct cfg *cfg);	/* a new round */
 void cfg_paths_end(struct cfg *cfg, enum cs_paths_step step);
 void cfg_paths_take(struct cfg *cfg, uint8_t type, uint32_t from, struct buf_reader *in);

@@ -8,6 +8,7 @@
  * when an allocation fails here, the daemon logs that and ends, and the other nodes continue.
  */
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,8 +58,9 @@ cpg_grow(struct cpg_state *state, void *array, size_t *size, size_t wanted, size
 	if (wanted <= *size)
 		return array;
 	while (grown < wanted)
-		grown *= 2;
-	array = realloc(array, grown * item_bytes);
+		if (ckd_mul(&grown, grown, 2))
+			cpg_no_memory(state);
+	array = reallocarray(array, grown, item_bytes);
 	if (array == NULL)
 		cpg_no_memory(state);
 	*size = grown;

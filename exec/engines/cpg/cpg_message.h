@@ -26,7 +26,7 @@
 #define CPG_MESSAGE_HEAD_BYTES_MAX	(1u + 4u + 4u + 1u + CPG_NAME_BYTES_MAX)
 #define CPG_JOINLIST_BYTES_MAX		16384u	/* one message */
 
-enum cpg_message_type {
+enum cpg_message_type : uint8_t {
 	CPG_MESSAGE_JOIN = 1,
 	CPG_MESSAGE_DEPART = 2,
 	CPG_MESSAGE_MCAST = 3,
@@ -55,7 +55,7 @@ struct cpg_message {
  * the length of the head; `size` must be at least CPG_MESSAGE_HEAD_BYTES_MAX. */
 size_t cpg_message_encode(const struct cpg_message *message, uint8_t *data, size_t size);
 /* 0, or -EBADMSG, which leaves `ret_message` unchanged.  Checks all entries of a JOINLIST. */
-int cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message);
+[[nodiscard]] int cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message);
 
 /* Encode a JOINLIST with this node's processes from `*index` on, as many as fit.  Sets `*index` to
  * the next one and returns the length. */

@@ -38,7 +38,7 @@
 
 #include "exec/engines/votequorum/votequorum_rules.h"
 
-enum vq_message_type {
+enum vq_message_type : uint8_t {
 	VQ_MESSAGE_INFO = 1,
 	/* The number 2 is reserved, because a 0.6.0 node decodes it. */
 	VQ_MESSAGE_CONFIRM = 3,
@@ -88,7 +88,7 @@ struct vq_message {
 /* Returns the length. */
 size_t vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTES_MAX]);
 /* 0 or -EBADMSG. */
-int vq_message_decode(const void *data, size_t len, struct vq_message *ret_message);
+[[nodiscard]] int vq_message_decode(const void *data, size_t len, struct vq_message *ret_message);
 
 /* What a node keeps on disk:
  *
@@ -104,10 +104,10 @@ struct vq_stored {
 };
 #define VQ_STORED_BYTES_MAX	(32u + 2u * VQ_SET_BYTES_MAX)
 size_t vq_stored_encode(const struct vq_stored *stored, uint8_t data[VQ_STORED_BYTES_MAX]);
-int vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored);
+[[nodiscard]] int vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored);
 
 /* In another file it keeps the newest record that it knows: "HEIRS001", heirs. */
 #define VQ_HEIRS_BYTES	28u
 void vq_heirs_encode(const struct vq_heirs *heirs, uint8_t data[VQ_HEIRS_BYTES]);
-int vq_heirs_decode(const void *data, size_t len, struct vq_heirs *ret_heirs);
+[[nodiscard]] int vq_heirs_decode(const void *data, size_t len, struct vq_heirs *ret_heirs);
 #endif

@@ -3,6 +3,7 @@
  *
  * The request for a prediction: it collects what this daemon knows, and changes nothing.
  */
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -55,12 +56,13 @@ vq_question_answer(const struct vq *vq, struct vq_client *client, const struct c
 {
 	struct vq_wire_prediction answer;
 	struct question *question;
+	size_t bytes;
 
 	if (!vq->active) {
 		vq_reply(vq, client, CS_ERR_TRY_AGAIN);
 		return;
 	}
-	question = calloc(1, sizeof *question + request->len + 1);
+	question = ckd_add(&bytes, request->len, sizeof *question + 1) ? NULL : calloc(1, bytes);
 	if (question == NULL) {
 		vq_reply(vq, client, CS_ERR_NO_MEMORY);
 		return;

@@ -116,14 +116,14 @@ bool vq_is_whole(const struct vq_ring *ring);
 /* --- votequorum_rules.c --- */
 
 /* Is the ring quorate, and by which rule? */
-struct vq_result vq_decide(const struct vq_ring *ring);
+[[nodiscard]] struct vq_result vq_decide(const struct vq_ring *ring);
 /* Would the ring pass R20 to R26 without its bound members, and without those that are `out` by
  * their index (NULL: none)?  The device's votes count only with `device`. */
-bool vq_holds(const struct vq_ring *ring, const bool out[VQ_NODES_MAX], bool device);
+[[nodiscard]] bool vq_holds(const struct vq_ring *ring, const bool out[VQ_NODES_MAX], bool device);
 /* Would the members have quorum in this set alone, by R1 to R6? */
-bool vq_has_quorum(const struct vq_ring *ring, const struct vq_voters *voters);
+[[nodiscard]] bool vq_has_quorum(const struct vq_ring *ring, const struct vq_voters *voters);
 /* May the ring change the voters? */
-bool vq_may_change(const struct vq_ring *ring);
+[[nodiscard]] bool vq_may_change(const struct vq_ring *ring);
 /* The file that should become the next set of voters, or NULL. */
 const struct vq_voters *vq_file_due(const struct vq_ring *ring);
 
@@ -131,19 +131,19 @@ const struct vq_voters *vq_file_due(const struct vq_ring *ring);
 
 /* The change that a ring should begin or complete by itself.  `shrinks`: the window of
  * last_man_standing has ended.  False: there is none. */
-bool vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool shrinks,
-    struct vq_voters *ret_next);
+[[nodiscard]] bool vq_propose(const struct vq_settings *settings, const struct vq_ring *ring,
+    bool shrinks, struct vq_voters *ret_next);
 /* Would the ring have quorum without its raised votes? */
 bool vq_has_plain_quorum(const struct vq_ring *ring);
 /* An administrator's commands.  In a ring that lacks the votes for quorum, they are forced.  0;
  * -EINVAL: the ring would have no quorum or may not change the voters, or the number is not
  * possible; -ENOENT: there is no such node; -EAGAIN: a change is under way or a member is bound. */
-int vq_propose_expected(const struct vq_settings *settings, const struct vq_ring *ring,
-    uint32_t expected_votes, struct vq_voters *ret_next);
-int vq_propose_votes(const struct vq_settings *settings, const struct vq_ring *ring,
+[[nodiscard]] int vq_propose_expected(const struct vq_settings *settings,
+    const struct vq_ring *ring, uint32_t expected_votes, struct vq_voters *ret_next);
+[[nodiscard]] int vq_propose_votes(const struct vq_settings *settings, const struct vq_ring *ring,
     uint32_t node_id, uint32_t votes, struct vq_voters *ret_next);
 /* Back to the voters of the file. */
-int vq_propose_file(const struct vq_settings *settings, const struct vq_ring *ring,
+[[nodiscard]] int vq_propose_file(const struct vq_settings *settings, const struct vq_ring *ring,
     struct vq_voters *ret_next);
 
 /* --- votequorum_record.c --- */
@@ -157,7 +157,7 @@ bool vq_voters_equal(const struct vq_voters *a, const struct vq_voters *b);
 uint64_t vq_epoch_forced(uint64_t epoch);
 /* False: the proposal is not for the epoch after the current one, or another change is under
  * way. */
-bool vq_next_set(struct vq_record *record, const struct vq_voters *next);
+[[nodiscard]] bool vq_next_set(struct vq_record *record, const struct vq_voters *next);
 /* Adds a member's file to those of the ring. */
 void vq_file_add(struct vq_ring *ring, const struct vq_voters *file);
 /* The voters in INFO and in format 1 on the disk have no settings.  This takes them from our own

@@ -74,12 +74,14 @@ bool vq_is_half(uint32_t votes, uint32_t expected_votes);
 /* The condition of R6, for a side with these votes. */
 bool vq_master_wins(const struct vq_side *side, const struct vq_voters *voters, uint32_t ours);
 /* Applies R1 to R6.  If none of them passes, the verdict has VQ_RULE_NONE. */
-struct vq_verdict vq_quorum_decide(const struct vq_side *side, const struct vq_voters *voters);
+[[nodiscard]] struct vq_verdict vq_quorum_decide(const struct vq_side *side,
+    const struct vq_voters *voters);
 bool vq_has_file_quorum(const struct vq_side *side, const struct vq_voters *file);
 
 /* votequorum_outweigh.c */
 /* Applies R7 to R19. */
-struct vq_verdict vq_outweigh_decide(const struct vq_side *side, const struct vq_voters *voters);
+[[nodiscard]] struct vq_verdict vq_outweigh_decide(const struct vq_side *side,
+    const struct vq_voters *voters);
 
 /* votequorum_side.c */
 /* All members count, even bound ones. */

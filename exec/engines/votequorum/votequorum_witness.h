@@ -92,7 +92,7 @@ bool vq_witness_open(struct vq *vq);
 /* Does what is due.  Returns when the next step is, or 0. */
 uint64_t vq_witness_look(struct vq *vq);
 /* May this node write now, if the newest record has these heirs? */
-bool vq_witness_may_write(const struct vq *vq, uint32_t heirs);
+[[nodiscard]] bool vq_witness_may_write(const struct vq *vq, uint32_t heirs);
 /* When it should begin to; 0: it should not. */
 uint64_t vq_witness_claim_ns(const struct vq *vq);
 /* A read of this ring, which began then, has found these heirs. */
