@@ -154,7 +154,7 @@ memory_register(struct verbs_port *port, char why[VERBS_WHY_MAX])
 	port->send.memory = port->memory;
 	port->receive.memory = port->memory + SEND_SLOTS * port->slot_bytes;
 	port->region = ibv_reg_mr(port->domain, memory, port->memory_bytes,
-	    IBV_ACCESS_LOCAL_WRITE);
+	    (unsigned int) IBV_ACCESS_LOCAL_WRITE);
 	if (port->region == NULL)
 		return refuse(why, errno, "%s cannot register %zu bytes of memory; the limit of "
 		    "locked memory must allow them", port->info.name, port->memory_bytes);
