@@ -12,6 +12,7 @@
 #	search	runs all mutants, and prints the seed to record for each stale finder
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
+cc=$("$top/test/support/compiler") || exit 99
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 . "$top/test/support/check.sh"
@@ -19,7 +20,7 @@ trap 'rm -rf "$work"' EXIT
 # The checker must find the faults without the help of assertions.
 compile()		# SOURCE OBJECT
 {
-	${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
+	$cc -w -DNDEBUG -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
 }
 
 # Sets `said` to the first failure.
@@ -72,7 +73,7 @@ mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
 		return
 	fi
 	mv "$object" "$work/healthy"
-	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver"/*.o "$work/mutant.obj" || exit 1
+	$cc -o "$work/run" "$work"/*.o "$work/$driver"/*.o "$work/mutant.obj" || exit 1
 	mv "$work/healthy" "$object"
 	mutant_is_found "$1" "$3"
 	status=$?
@@ -101,7 +102,7 @@ cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/si
 cp "$work/scenes/stage.o" "$work/progress"
 cp "$work/scenes/stage.o" "$work/disputes"
 for driver in sim mistakes; do
-	${CC:-cc} -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
+	$cc -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
 done
 
 driver=scenes

@@ -10,6 +10,7 @@
 set -u
 release=a20f7210
 top=$(cd "$(dirname "$0")/../.." && pwd)
+cc=$("$top/test/support/compiler") || exit 99
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 . "$top/test/support/check.sh"
@@ -41,7 +42,7 @@ headers_share()
 compile()		# TREE FOLDER OPTION-OR-SOURCE...
 {
 	(tree=$1 && cd "$work/$2" && shift 2 &&
-	    ${CC:-cc} -O1 -w -D_GNU_SOURCE -I"$work/shared" -I"$tree" -I"$tree/include" -c "$@")
+	    $cc -O1 -w -D_GNU_SOURCE -I"$work/shared" -I"$tree" -I"$tree/include" -c "$@")
 }
 
 library_compile()	# TREE FOLDER
@@ -53,7 +54,7 @@ library_compile()	# TREE FOLDER
 
 release_rename()
 {
-	${CC:-cc} -r -nostdlib -o "$work/released.o" "$work"/released/*.o &&
+	$cc -r -nostdlib -o "$work/released.o" "$work"/released/*.o &&
 	    nm -g --defined-only "$work/released.o" |
 	    awk '{ print $3, "released_" $3 }' > "$work/names" &&
 	    objcopy --redefine-syms="$work/names" "$work/released.o"
@@ -98,7 +99,7 @@ simulator_build()	# NAME
 		    compile "$top" "$name" -o "tool_$source.o" "$top/tools/replicatool/$source.c" ||
 		    return
 	done
-	${CC:-cc} -o "$work/$name/run" "$work/$name"/*.o "$work"/present/*.o "$work/released.o"
+	$cc -o "$work/$name/run" "$work/$name"/*.o "$work"/present/*.o "$work/released.o"
 }
 
 passes()		# NAME FIRST COUNT

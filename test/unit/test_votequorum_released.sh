@@ -9,6 +9,7 @@
 #	test_votequorum_released.sh [RANDOM-RINGS [NODES-OF-SMALL-RINGS]]
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
+cc=$("$top/test/support/compiler") || exit 99
 engine=exec/engines/votequorum
 random=${1:-200000} nodes=${2:-2}
 work=$(mktemp -d) || exit 99
@@ -27,7 +28,7 @@ released()
 		sed -E 's/(side->)?ring->has_elder/false/; s/VQ_INFO_RULES_4/4096u/'
 }
 
-compile() { ${CC:-cc} -std=gnu23 -O2 -w -D_GNU_SOURCE -I"$top" -I"$top/include" "$@"; }
+compile() { $cc -O2 -w -D_GNU_SOURCE -I"$top" -I"$top/include" "$@"; }
 
 mkdir -p "$work/$engine"
 released side.h > "$work/$engine/votequorum_side.h"
