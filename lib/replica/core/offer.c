@@ -332,21 +332,20 @@ draft_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t 
 	return data + bytes;
 }
 
-/* The first piece names the snapshot.  The first release also asks for each further one. */
+/* The first piece names the snapshot. */
 static uint8_t *
-single_write(const struct core *core, struct asker *asker, struct transfer *piece, uint8_t *at,
+first_piece_write(const struct core *core, struct asker *asker, struct transfer *piece, uint8_t *at,
     uint64_t now_ns)
 {
 	const bool follows_draft = asker->want.serial == 0 && asker->offset > 0;
 	const uint64_t room = follows_draft ? PACE_BYTES_MIN : asker->pace.window;
-	const size_t bytes = (size_t) least(piece->total - piece->offset,
-	    least(room, core->settings.piece_bytes));
+	const size_t bytes = (size_t) least(piece->total, least(room, core->settings.piece_bytes));
 
-	piece->after_failure = piece->offset == 0 && core->offer.snapshot.failed;
+	piece->after_failure = core->offer.snapshot.failed;
 	asker->answer = ANSWER_SENT;
 	if (!follows_draft)
 		pace_sent(core, &asker->pace, bytes, NEVER, now_ns);
-	return mempcpy(transfer_put(at, piece), core->offer.snapshot.data + piece->offset, bytes);
+	return mempcpy(transfer_put(at, piece), core->offer.snapshot.data, bytes);
 }
 
 static uint8_t *
@@ -361,8 +360,8 @@ piece_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t 
 	size_t bytes = pace_piece_bytes(core, &asker->pace);
 	uint64_t sum;
 
-	if (piece.offset == 0 || asker->want.total == 0)
-		return single_write(core, asker, &piece, at, now_ns);
+	if (piece.offset == 0)
+		return first_piece_write(core, asker, &piece, at, now_ns);
 	if (piece.offset == piece.total || window_is_full(core, asker))
 		return NULL;
 	piece.summed = least(drafted - piece.offset, core->settings.piece_bytes)
