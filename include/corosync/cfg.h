@@ -204,8 +204,8 @@ cs_error_t corosync_cfg_replyto_shutdown(corosync_cfg_handle_t cfg_handle,
 /* Make all nodes read their configuration files again.  CS_OK: all have applied them.  After an
  * error none has, and the key config.reload_error_message of cmap has the reason.
  * CS_ERR_INVALID_PARAM: the file of some node is not allowed; CS_ERR_TRY_AGAIN: the membership
- * changed meanwhile, or another reload is under way; CS_ERR_NOT_SUPPORTED: some node has an older
- * version; CS_ERR_TIMEOUT, CS_ERR_ACCESS. */
+ * changed meanwhile, or another reload is under way; CS_ERR_NOT_SUPPORTED: some node lacks the cfg
+ * engine; CS_ERR_TIMEOUT, CS_ERR_ACCESS. */
 cs_error_t corosync_cfg_reload_config(corosync_cfg_handle_t handle);
 /* The same without probing the paths that the files change.  It can cost members. */
 cs_error_t corosync_cfg_reload_config_force(corosync_cfg_handle_t handle);
