@@ -4,7 +4,7 @@
 """chaos_check.py DIRECTORY MAJORITY [TALLY]: checks the files that witness.c writes there.
 
 For each line of its input it reads what the files have gained, and prints "ok" with some counts,
-or the first violation.  The line has the time in ms from which all daemons have leases.  What was
+or the first violation.  The line has the time in ms from which quorum is checked.  What was
 compared twice is forgotten, so the memory does not grow with the length of a run.  A ring of fewer
 than MAJORITY nodes must not have quorum; a second number in the line replaces MAJORITY for what
 is new.  The file TALLY says how many lines of the input have reached each check and used each
@@ -24,7 +24,7 @@ tally = Tally(
      "two sides", "minority"),
     ("a ring comes before the witness has joined", "a gap lies beside a change of its sender",
      "a departure may begin a partition", "a witness has joined in this ring",
-     "the other witness was not a member all the time", "not all daemons have leases yet",
+     "the other witness was not a member all the time", "quorum is not checked yet",
      "a member learns late of a join"))
 
 
@@ -249,11 +249,11 @@ def main() -> int:
                 if not witness.read(stays, answers):
                     over.add(id(witness.stay))
             stays_check(stays)
-            leases_ms, _, majority = line.strip().partition(" ")
-            leases_us = float(leases_ms) * 1000
-            if any(answer.from_us < leases_us for answer in answers):
-                tally.excused("not all daemons have leases yet")
-            answers = [answer for answer in answers if answer.from_us >= leases_us]
+            since_ms, _, majority = line.strip().partition(" ")
+            since_us = float(since_ms) * 1000
+            if any(answer.from_us < since_us for answer in answers):
+                tally.excused("quorum is not checked yet")
+            answers = [answer for answer in answers if answer.from_us >= since_us]
             sides_check(earlier + answers)
             minority_check(answers, int(majority or sys.argv[2]))
         except Violation as violation:
