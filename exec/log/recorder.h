@@ -58,8 +58,10 @@ void recorder_crash(int signal_number, const siginfo_t *info, const void *contex
 /* The signal that ends the process, for recorder_crash(). */
 void recorder_ended(int signal_number);
 
+typedef uint64_t recorder_word __attribute__((aligned(8)));	/* for atomic access on i386 */
+
 /* What the main thread does from now on; recorder_idle(): nothing that could be blamed. */
-extern uint64_t *recorder_doing_now;
+extern recorder_word *recorder_doing_now;
 
 static inline void
 recorder_doing(enum record_site site, uint16_t first, uint32_t second)

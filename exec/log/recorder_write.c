@@ -37,8 +37,8 @@ struct layout {
 struct record_ring recorder_traffic = { .next = 1 }, recorder_events = { .next = 1 };
 struct record_ring recorder_history = { .next = 1 }, recorder_causes = { .next = 1 };
 
-static uint64_t nowhere;
-uint64_t *recorder_doing_now = &nowhere;
+static recorder_word nowhere;
+recorder_word *recorder_doing_now = &nowhere;
 
 static struct cs_record_head *head;		/* NULL: nothing is recorded */
 static struct cs_record_ring *rings;

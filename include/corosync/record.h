@@ -37,7 +37,7 @@
 /* One event, in 64 bytes.  The record with the sequence number n is at index n % record_count of
  * its ring.  Numbers begin at 1.  0 means that the record was never written or is being written. */
 struct cs_record {
-	uint64_t sequence;		/* written last */
+	uint64_t sequence __attribute__((aligned(8)));	/* written last */
 	uint64_t time_ns;		/* monotonic clock */
 	uint16_t site;			/* index into the sites; see CS_RECORD_SITE_TEXT */
 	uint16_t more;			/* so many records that follow in this ring hold its text */
@@ -86,7 +86,7 @@ struct cs_record_ring {
 	char name[24];
 	/* What the thread is doing now: a site in the upper 16 bits, then value[0] in 16 bits, and
 	 * value[1] in 32 bits.  0: nothing, or not known. */
-	uint64_t doing;
+	uint64_t doing __attribute__((aligned(8)));
 	uint64_t reserved[2];
 };
 
@@ -108,7 +108,8 @@ struct cs_record_head {
 	uint32_t node_id;		/* 0: not known yet */
 	uint32_t pid;
 	uint32_t end, end_value;	/* enum cs_record_end */
-	uint64_t lost_count;		/* events of threads that found no free ring */
+	/* events of threads that found no free ring */
+	uint64_t lost_count __attribute__((aligned(8)));
 	char release[32], host[64], instance[40];
 	uint64_t wall_offset_ns;	/* wall clock minus monotonic clock, as they are now */
 };

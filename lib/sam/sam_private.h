@@ -51,7 +51,7 @@ enum sam_stage {
 };
 
 struct sam_page {			/* shared by the supervisor and the instances; atomic */
-	uint64_t checked_ns;		/* CLOCK_MONOTONIC, of the last health check */
+	alignas(8) uint64_t checked_ns;	/* CLOCK_MONOTONIC, of the last health check */
 	uint32_t quorate;		/* a futex, for sam_start() */
 	uint32_t ask;			/* enum sam_ask; a futex that is 0 after the answer */
 	uint32_t answer;		/* cs_error_t */

@@ -19,8 +19,8 @@ struct tally_row {
 
 /* All processes of a sweep share this. */
 struct tally_sums {
-	uint64_t runs;
-	uint64_t runs_of_row[ROWS_MAX];
+	alignas(8) uint64_t runs;
+	alignas(8) uint64_t runs_of_row[ROWS_MAX];
 };
 
 /* The linker defines these.  They are NULL in a program without places. */

@@ -58,7 +58,7 @@ struct batch {				/* jobs that the core has given out */
 
 struct unfinished {			/* for SUSPECT_UNFINISHED_FILE */
 	const struct job *job;		/* atomic; NULL: apply() does not run */
-	uint64_t position;		/* atomic; of a note that stays; 0: none */
+	alignas(8) uint64_t position;	/* atomic; of a note that stays; 0: none */
 	uint64_t replay_end;		/* of the log at the start; 0: the program has passed it */
 	int replay_fd;			/* -1: the file is not open */
 	uint64_t seen, seen_ns;		/* the position of `job`, and since when */
