@@ -31,7 +31,6 @@ struct wire_path {		/* the answer repeats the probe, without its padding */
 	uint8_t link;
 	bool large;
 	bool paired, by_group;	/* the round has a probe by multicast, too; this is that one */
-	/* Version 0.1.0 does not repeat the rest. */
 	uint32_t to;		/* the node that shall answer */
 	union {
 		uint32_t count;	/* answer: the rounds whose probes have arrived over this link */
@@ -134,7 +133,6 @@ struct paths {			/* to one peer */
 	uint32_t node_id;
 	struct path link[TOTEM_LINKS_MAX];
 	struct path_arrivals arrived[TOTEM_LINKS_MAX];
-	bool is_old;		/* version 0.1.0 has only its first link, and counts no probes */
 	uint32_t nonce;
 	uint32_t round, answered;	/* the last one that was begun, and that was answered */
 	uint64_t round_ns;
@@ -205,13 +203,6 @@ static inline bool
 links_are_several(uint8_t links)
 {
 	return (links & (links - 1)) != 0;
-}
-
-/* The links that may lead to this peer. */
-static inline uint8_t
-route_links(const struct routing *r, const struct paths *paths)
-{
-	return paths->is_old ? (uint8_t) (r->open & ~(r->open - 1)) : r->open;
 }
 
 /* answers.c */

@@ -156,14 +156,12 @@ loss_count(struct paths *paths, uint32_t link, int32_t lost, bool all_were_silen
 	path->batch_lost = path->batch_outage = 0;
 }
 
-/* Version 0.1.0 does not count, so its lost answers look like lost probes. */
 static void
 path_hear(const struct routing *r, struct paths *paths, const struct wire_path *answer,
     struct path_news *news)
 {
 	struct path *path = &paths->link[answer->link];
-	const uint32_t lost = !paths->is_old ? answer->round - answer->count
-	    : path->lost + (answer->round - path->answered - 1);
+	const uint32_t lost = answer->round - answer->count;
 	const int32_t more = (int32_t) (lost - path->lost);
 	const bool counts = path->counts && more > -(int32_t) BATCH_ROUNDS
 	    && more < (int32_t) (answer->round - path->answered);
@@ -189,7 +187,7 @@ path_hear(const struct routing *r, struct paths *paths, const struct wire_path *
 		path->owed = 0;
 	news->paths_changed = path->is_late != was_late;
 	paths->closed &= (uint8_t) ~(1u << answer->link);
-	if (counts && !outage && !path->told_down && !paths->is_old)
+	if (counts && !outage && !path->told_down)
 		loss_count(paths, answer->link, more, all_were_silent, news);
 }
 
@@ -241,7 +239,7 @@ path_return(const struct routing *r, struct paths *paths, uint32_t link, struct 
 void
 paths_count(const struct routing *r, struct paths *paths)
 {
-	const uint8_t links = route_links(r, paths);
+	const uint8_t links = r->open;
 
 	for (uint32_t link = 0; links >> link != 0; link++) {
 		struct path *path = &paths->link[link];
@@ -259,7 +257,7 @@ void
 paths_on_answer(struct routing *r, struct paths *paths, const struct wire_path *answer,
     struct path_news *news)
 {
-	const uint8_t links = route_links(r, paths), usable = paths->usable, lossy = paths->lossy;
+	const uint8_t links = r->open, usable = paths->usable, lossy = paths->lossy;
 
 	if (!links_has(links, answer->link) || seq_lt(paths->round, answer->round)
 	    || !seq_lt(paths->link[answer->link].answered, answer->round + answer->large))
@@ -287,15 +285,12 @@ paths_on_answer(struct routing *r, struct paths *paths, const struct wire_path *
 struct totem_path
 path_show(const struct routing *r, const struct paths *paths, uint32_t link)
 {
-	const bool several = links_are_several(route_links(r, paths));
+	const bool several = links_are_several(r->open);
 	struct totem_path shown = paths->link[link].shown;
 	uint32_t newest = 0;
 
 	if (paths->link[link].is_loss_outage)
 		shown.loss_permille = 0;
-	shown.state = TOTEM_PATH_UNUSED;
-	if (!links_has(route_links(r, paths), link))
-		return shown;
 	for (uint32_t i = 0; i < TOTEM_LINKS_MAX; i++)
 		newest = newest > paths->arrived[i].round[0] ? newest : paths->arrived[i].round[0];
 	shown.state = paths->link[link].told_down || !(paths->link[link].answered != 0

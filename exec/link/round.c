@@ -27,7 +27,7 @@ path_urge(const struct routing *r, const struct paths *paths, uint32_t link)
 	if (bridge_is_alone(&paths->bridge))
 		return URGE_CALM;
 	if (of_size == URGE_DOUBT || (usable && path->answered != paths->round
-	    && links_are_several(route_links(r, paths))))
+	    && links_are_several(r->open)))
 		return URGE_DOUBT;
 	if (path->told_down && path->misses >= MISSES)
 		return URGE_CALM;
@@ -62,7 +62,7 @@ path_wait_ns(const struct routing *r, const struct paths *paths, uint32_t link, 
 static uint64_t
 round_due_ns(const struct routing *r, const struct paths *paths, enum path_urge *ret_urge)
 {
-	const uint8_t links = route_links(r, paths);
+	const uint8_t links = r->open;
 	uint64_t first_ns = NEVER;
 
 	for (uint32_t link = 0; links >> link != 0; link++) {
@@ -109,7 +109,7 @@ struct path_round
 path_round_begin(struct routing *r, struct paths *paths, enum path_urge urge)
 {
 	const bool sized = urge == URGE_CALM || paths->doubts_size;
-	struct path_round round = { .links = route_links(r, paths) };
+	struct path_round round = { .links = r->open };
 
 	if (urge != URGE_DOUBT)
 		r->gate_ns[urge] = r->now_ns + paced_ns(r, ns_sooner(interval_ns[urge] / 2,
@@ -136,7 +136,7 @@ path_round_begin(struct routing *r, struct paths *paths, enum path_urge urge)
 bool
 paths_doubt(const struct routing *r, struct paths *paths, bool of_size)
 {
-	const uint64_t pause_ns = links_are_several(route_links(r, paths))
+	const uint64_t pause_ns = links_are_several(r->open)
 	    ? paced_ns(r, 2 * budget_wait_ns(r, DOUBT_NS)) : r->heartbeat_ns;
 
 	paths->doubts_size |= of_size;

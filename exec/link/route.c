@@ -9,7 +9,7 @@
 uint8_t
 route_usable(const struct routing *r, const struct paths *paths)
 {
-	const uint8_t links = route_links(r, paths), usable = paths->usable & links;
+	const uint8_t links = r->open, usable = paths->usable & links;
 
 	return usable != 0 ? usable : links;
 }

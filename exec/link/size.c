@@ -85,7 +85,7 @@ size_raise(const struct routing *r, struct path_size *size, uint32_t link)
 void
 size_doubt(const struct routing *r, struct paths *paths)
 {
-	const uint8_t links = route_links(r, paths);
+	const uint8_t links = r->open;
 
 	for (uint32_t link = 0; links >> link != 0; link++) {
 		struct path_size *size = &paths->link[link].size;

@@ -10,7 +10,7 @@
 #include "exec/link/internal.h"
 
 /* A longer round trip is too long for a ring whose members are near to each other.  Two of them
- * take a second, after which earlier versions give up a ring that is being made. */
+ * take a second, which is the usual limit for forming a ring. */
 #define NEAR_NS			(500 * MS_NS)
 #define ASK_AGAIN_NS		(20 * MS_NS)	/* a probe or its answer may have been lost */
 #define SERIES_PAUSE_NS		SEC_NS		/* between two series of probes */
@@ -25,7 +25,7 @@
 uint64_t
 trip_estimate_ns(const struct routing *r, const struct paths *paths)
 {
-	const uint8_t links = route_links(r, paths);
+	const uint8_t links = r->open;
 	uint64_t longest_ns = ns_later(paths->distance.round_trip_ns,
 	    r->now_ns < paths->answers.trip_until_ns ? paths->answers.trip_ns : 0);
 

@@ -34,7 +34,6 @@ struct totem_links {
 /* The way from this node to a member over one link. */
 enum totem_path_state {
 	TOTEM_PATH_NONE,	/* the node is no member, or the link is not open */
-	TOTEM_PATH_UNUSED,	/* the member's version has only link 0 */
 	TOTEM_PATH_DOWN,
 	TOTEM_PATH_UP,
 };

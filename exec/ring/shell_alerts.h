@@ -18,7 +18,6 @@ struct alert_peer {
 	uint32_t node_id;		/* 0: the entry is free */
 	bool is_member;
 	bool has_failed;		/* it was excluded, because it was silent or had died */
-	uint8_t unused;			/* links that its version does not have */
 	uint8_t reported;		/* links that totem has reported as down */
 	uint8_t up, down;		/* what is known now; a new link is in neither */
 	uint8_t said_up, said_down;	/* what the log says */

@@ -121,7 +121,6 @@ path_look(struct shell *shell, struct alert_peer *peer, uint32_t link, uint64_t 
 	known->answer_count = path.round_trips.count;
 	if (!peer->is_member)
 		return;
-	peer->unused = path.state == TOTEM_PATH_UNUSED ? peer->unused | bit : peer->unused & ~bit;
 	if (path.state == TOTEM_PATH_DOWN && ((peer->reported & bit) != 0
 	    || totem_peer(shell->totem, peer->node_id).bridge != 0)) {
 		peer->down |= bit;
@@ -148,7 +147,7 @@ peer_look(struct shell *shell, struct alert_peer *peer, uint8_t open, uint64_t n
 			path_look(shell, peer, link, now_ns);
 	if (peer_is_unreachable(shell, peer, now_ns)) {
 		peer->up = 0;
-		peer->down = (uint8_t) ~peer->unused;
+		peer->down = UINT8_MAX;
 	}
 	peer->up &= open;
 	peer->down &= open;
@@ -190,7 +189,7 @@ peer_say(struct shell *shell, struct alert_peer *peer, uint8_t open, uint64_t no
 			shell_log(shell, "KNET", LOG_INFO, "rx: host: %" PRIu32 " link: %" PRIu32
 			    " is up", peer->node_id, link);
 	}
-	if (fallen != 0 && (peer->down | peer->unused | (uint8_t) ~open) == UINT8_MAX)
+	if (fallen != 0 && (peer->down | (uint8_t) ~open) == UINT8_MAX)
 		shell_log(shell, "KNET", LOG_WARNING, "host: host: %" PRIu32 " has no active links",
 		    peer->node_id);
 	else if (is_fault_or_repair)

@@ -341,8 +341,7 @@ unheard_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 {
 	const struct shell_history *h = &shell->tally.history;
 	const uint64_t since_ns = heard->at_ns > h->calm_ns ? heard->at_ns : h->calm_ns;
-	const bool unheard = heard->member && now_ns > since_ns + (h->member_count + 2) * ROUND_NS
-	    && totem_peer(shell->totem, heard->node_id).has_links;
+	const bool unheard = heard->member && now_ns > since_ns + (h->member_count + 2) * ROUND_NS;
 
 	if (unheard && heard->unheard_ns == 0) {
 		heard->unheard_ns = now_ns;

@@ -495,7 +495,6 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_NOT_RECEIVED:
 	case TOTEM_NOTICE_NOT_SENT:
 	case TOTEM_NOTICE_ACCUSED:
-	case TOTEM_NOTICE_PARTED:
 		shell_missing_text(shell, output, line);
 		break;
 	case TOTEM_NOTICE_PARTIAL:

@@ -19,21 +19,10 @@ lost_add(struct text *line, const struct shell *shell, const char *path)
 }
 
 static void
-quarantine_add(struct text *line, const char *who_continues, uint64_t span_ns)
+quarantine_add(struct text *line, uint64_t span_ns)
 {
-	text_add(line, " %s for %" PRIu64 " s, or until its corosync is restarted.", who_continues,
-	    span_ns / SEC_NS);
-}
-
-/* Without a length, the other members have decided, and only they know the length. */
-static void
-not_received_add(struct text *line, uint64_t span_ns)
-{
-	text_add(line, "some messages of this node reach no other node, although the token does.");
-	if (span_ns == 0)
-		text_add(line, " The other nodes continue without it for a while.");
-	else
-		quarantine_add(line, "This node leaves the ring", span_ns);
+	text_add(line, " The ring continues without it for %" PRIu64 " s, or until its corosync is"
+	    " restarted.", span_ns / SEC_NS);
 }
 
 void
@@ -43,24 +32,20 @@ shell_missing_text(const struct shell *shell, const struct totem_output *output,
 	if (output->notice == TOTEM_NOTICE_FAILED_TO_RECEIVE) {
 		text_add(line, "some messages do not reach node %" PRIu32 ", although the token"
 		    " does.", output->node);
-		quarantine_add(line, "The ring continues without it", output->value);
+		quarantine_add(line, output->value);
 		lost_add(line, shell, "its path");
 	} else if (output->notice == TOTEM_NOTICE_NOT_SENT) {
 		text_add(line, "some messages of node %" PRIu32 " reach no other node, although it"
 		    " answers probes.", output->node);
-		quarantine_add(line, "The ring continues without it", output->value);
+		quarantine_add(line, output->value);
 		lost_add(line, shell, "its path");
 	} else if (output->notice == TOTEM_NOTICE_NOT_RECEIVED) {
-		not_received_add(line, output->value);
+		text_add(line, "some messages of this node reach no other node, although the token"
+		    " does. The other nodes continue without it for a while.");
 		lost_add(line, shell, "this node's path");
-	} else if (output->notice == TOTEM_NOTICE_ACCUSED) {
+	} else {
 		text_add(line, "node %" PRIu32 " reports that some messages do not reach this node."
 		    " The other nodes continue without it for a while.", output->node);
 		lost_add(line, shell, "this node's path");
-	} else {
-		text_add(line, "node %" PRIu32 " excludes members that some messages do not reach."
-		    " These messages do not reach this node either, so it continues with those"
-		    " members for %" PRIu64 " s.", output->node, output->value / SEC_NS);
-		lost_add(line, shell, "the path between two parts of the network");
 	}
 }

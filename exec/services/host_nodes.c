@@ -143,7 +143,6 @@ state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
 			    info->node_id).heard_ns + HEARD_NS > shell_now_ns();
 		info->connected = info->tx_connected && info->rx_connected;
 		info->in_use = path.in_use;
-		info->unused = path.state == TOTEM_PATH_UNUSED;
 		info->loss_permille = path.loss_permille;
 	}
 }

@@ -68,7 +68,6 @@ bypass_off(const void *of, size_t at)
 	static const char *const reason[] = {
 		[TOTEM_BYPASS_READY] = "",
 		[TOTEM_BYPASS_FEW] = "the ring has fewer than three members",
-		[TOTEM_BYPASS_OLD] = "a member runs an earlier version",
 		[TOTEM_BYPASS_REFUSED] = "this node does not allow it",
 		[TOTEM_BYPASS_WAITING] = "the ring changes, or another member does not allow it",
 	};

@@ -9,16 +9,14 @@
 #define ROUNDS_MAX	16u	/* in one turn */
 
 /* In an overload, probes and copies would only add to the load.  A bridge that is needed stays
- * then, and also when an earlier version joins. */
+ * then. */
 static bool
 may_search(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 
 	return t->peer_count > 2 && !peer->ended
-	    && (peer->level == TOTEM_LEVEL_UNKNOWN || peer->level >= TOTEM_LEVEL_BYPASS)
-	    && ((totem_ring_level(t) >= TOTEM_LEVEL_BYPASS && t->pace.doublings == 0)
-	    || peer->paths.bridge.told != 0);
+	    && (t->pace.doublings == 0 || peer->paths.bridge.told != 0);
 }
 
 static void
@@ -127,7 +125,7 @@ bridge_try(struct totem *t, struct wire_path probe, uint32_t slot, struct nodebi
 {
 	const struct peer *peer = &t->peer[slot == NO_SLOT ? SELF : slot];
 
-	if (slot == NO_SLOT || nodebits_has(tried, slot) || peer->level < TOTEM_LEVEL_BYPASS
+	if (slot == NO_SLOT || nodebits_has(tried, slot)
 	    || peer->ended || bridge_is_alone(&peer->paths.bridge)
 	    || (peer->paths.bridge.via == 0 && peer->paths.bridge.silent > 0)
 	    || !(peer_is_member(t, slot) || peer_hears(t, slot)))
@@ -164,7 +162,7 @@ round_send(struct totem *t, uint32_t slot)
 	while (paths->nonce == 0)
 		paths->nonce = (uint32_t) prng_u64(&t->prng);
 	probe = bridge_round_begin(&t->routing, paths, peer_is_member(t, slot), t->peer_count);
-	if (t->peer[slot].level >= TOTEM_LEVEL_BYPASS)
+	if (peer_was_heard(t, slot))
 		probe_send(t, WIRE_PROBE, &probe, probe.to, 0);
 	nodebits_add(&tried, SELF);
 	nodebits_add(&tried, slot);

@@ -86,7 +86,7 @@ bridge_vouches(const struct totem *t, const struct wire_header *header)
 {
 	const uint32_t via = peer_slot(t, header->third), slot = peer_slot(t, header->sender);
 
-	return via != NO_SLOT && t->peer[via].level >= TOTEM_LEVEL_BYPASS && slot != SELF
+	return via != NO_SLOT && via != SELF && peer_was_heard(t, via) && slot != SELF
 	    && slot != via && (slot != NO_SLOT || t->config.learn_peers)
 	    && (header->cluster == t->cluster || identity_is_listed(t, via));
 }
@@ -107,8 +107,7 @@ release_refuse(struct totem *t, const struct wire_header *header)
 {
 	if (header->type == WIRE_NOTICE || (header->flags & WIRE_FLAG_BRIDGED) != 0)
 		return TOTEM_DROP_VERSION;
-	if (header->cluster != (uint32_t) t->config.cluster_hash
-	    && !identity_is_listed(t, peer_slot(t, header->sender)))
+	if (header->cluster != t->cluster && !identity_is_listed(t, peer_slot(t, header->sender)))
 		return cluster_refuse(t, header);
 	if (!notice_reply(t, header->sender, TOTEM_NOTICE_VERSION, TOTEM_LEVEL_OWN))
 		return TOTEM_DROP_VERSION;
@@ -138,14 +137,14 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 	}
 	if (drop != TOTEM_ACCEPTED)
 		return drop;
-	if (wire_level(header) < TOTEM_LEVEL_VERDICT)
+	if (wire_level(header) < TOTEM_LEVEL_OLDEST)
 		return release_refuse(t, header);
 	if (header->type == WIRE_NOTICE)
 		return on_notice(t, header);
 	if ((header->flags & WIRE_FLAG_BRIDGED) != 0)
 		return bridge_vouches(t, header) ? peer_admit(t, header, ret_slot)
 		    : TOTEM_DROP_STATE;
-	if (header->cluster != t->cluster || t->cluster != (uint32_t) t->config.cluster_hash)
+	if (header->cluster != t->cluster)
 		drop = identity_judge(t, header);
 	if (drop == TOTEM_ACCEPTED)
 		drop = peer_admit(t, header, ret_slot);
@@ -274,8 +273,10 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 			return bridges_probe_take(t, slot, header);
 		if ((header->flags & WIRE_FLAG_RECEIPT) != 0)
 			return receipt_take(t, slot, header);
-		if (path_probe_take(t, slot, header))
+		if ((header->flags & WIRE_FLAG_PATH) != 0) {
+			path_probe_take(t, slot, header);
 			break;
+		}
 		if (!wire_probe_get(body, len, &probe))
 			return TOTEM_DROP_MALFORMED;
 		if (header->type == WIRE_PROBE)

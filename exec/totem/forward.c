@@ -69,7 +69,7 @@ static bool
 forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
 	return t->forward.on && t->state == TOTEM_OPERATIONAL && ring->to_count >= 2
-	    && ring->level >= TOTEM_LEVEL_LINKS && !t->routing.links.multicast
+	    && !t->routing.links.multicast
 	    && (token->flags & WIRE_TOKEN_DIRECT) == 0
 	    && t->queue[CLASS_APP].used >= (size_t) BULK_FRAMES * ring->pack_bytes;
 }

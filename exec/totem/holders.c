@@ -10,9 +10,7 @@
 
 #define BRIEF_NS	(750 * MS_NS)
 #define SHRINK_NS	(500 * MS_NS)	/* between a write and one that only takes away */
-#define LARGE_NS	(20 * SEC_NS)	/* a longer silence may be limited to less than `token` */
 #define RETRY_NS	(2 * SEC_NS)
-#define PATIENCE_NS	(200 * MS_NS)	/* for a holder that takes no brief lease */
 
 static uint64_t
 left_ns(const struct totem *t, uint32_t slot, uint64_t now_ns)
@@ -102,17 +100,14 @@ holders_on_stored(struct totem *t, bool stored)
 	holders_look(t);
 }
 
-/* A broken disk must not take quorum away.  So it sets no limit where a brief lease is impossible:
- * if it has never stored a list, and for a holder of an earlier version. */
+/* A broken disk must not take quorum away.  So it sets no limit if it has never stored a list,
+ * because even a brief lease would be impossible. */
 uint64_t
 holders_cover_ns(const struct totem *t, uint32_t slot)
 {
 	const struct holders *holders = &t->holders;
-	const bool broken = holders->failed
-	    || (holders->writing && t->now_ns >= holders->asked_ns + PATIENCE_NS);
 
-	if (!t->config.stores_holders || (holders->failed && !holders->stored)
-	    || (broken && t->peer[slot].lease.wish_ns == 0))
+	if (!t->config.stores_holders || (holders->failed && !holders->stored))
 		return NEVER;
 	return ns_later(t->peer[slot].lease.stored_ns, t->peer[SELF].lease.stored_ns);
 }
@@ -132,12 +127,8 @@ found_ns(const struct totem *t, const struct totem_holders *found, uint32_t slot
 {
 	uint64_t length = 0;
 
-	/* In a large cluster f4ec21d5 asks for more than we do, because it has no limit. */
 	if (found == NULL)
-		return ns_later(lease_longest_ns(t, slot), lease_length_ns(t, slot)
-		    + (t->timing.silence_ns < LARGE_NS ? 0
-		    : ns_later(t->timing.token_ns + SEC_NS, t->timing.silence_ns)
-		    - t->timing.silence_ns));
+		return lease_longest_ns(t, slot);
 	for (uint32_t i = 0; i < found->count; i++)
 		if (is_for(t, &found->entry[i], slot))
 			length = ns_later(length, found->entry[i].length_ns);

@@ -113,18 +113,11 @@ totem_peer(const struct totem *t, uint32_t node_id)
 		return (struct totem_peer) { .is_known = false };
 	return (struct totem_peer) {
 		.is_known = true,
-		.has_links = slot == SELF || t->peer[slot].level >= TOTEM_LEVEL_LINKS,
 		.has_ended = t->peer[slot].ended,
 		.bridge = t->peer[slot].paths.bridge.told,
 		.round_trips = t->peer[slot].paths.round_trips,
 		.health = t->peer[slot].score.shown,
 	};
-}
-
-enum totem_level
-totem_ring_level(const struct totem *t)
-{
-	return t->ours->member_count > 0 ? t->ours->level : TOTEM_LEVEL_OWN;
 }
 
 void

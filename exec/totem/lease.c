@@ -65,7 +65,7 @@ lease_on_wish(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 	leases_shortest_find(t);
 }
 
-/* Leases from and to an earlier version are not shortened. */
+/* A lease is not shortened before its peer has told its own wish. */
 static uint64_t
 common_ns(const struct totem *t, uint32_t slot)
 {
@@ -187,7 +187,6 @@ renew(const struct totem *t, struct lease *lease, uint64_t from_ns, bool stayed)
 	lease->until_ns = ns_later(lease->until_ns, from_ns + lease->granted_ns);
 }
 
-/* A node of version 0.1.0 promises nothing.  Its answer is the best that we can get. */
 void
 lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {
@@ -195,12 +194,11 @@ lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 
 	if (!nodebits_has(&t->ours->set, slot) || answer->sent_ns < lease->since_ns)
 		return;
-	lease->denied = answer->complete && (answer->wish_ns != 0 ? answer->lease_ns == 0
-	    : answer->lease_ns != lease->asked_ns);
+	lease->denied = answer->lease_ns == 0;
 	if (lease->denied)
 		return;
-	lease->granted_ns = ns_sooner(lease->asked_ns, answer->complete ? answer->lease_ns : NEVER);
-	renew(t, lease, answer->sent_ns, answer->complete && answer->ring_seq == t->ours->id.seq);
+	lease->granted_ns = ns_sooner(lease->asked_ns, answer->lease_ns);
+	renew(t, lease, answer->sent_ns, answer->ring_seq == t->ours->id.seq);
 }
 
 void
@@ -300,7 +298,7 @@ lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe, uint
 	if (length > lease->listed_ns)
 		holders_look(t);
 	length = ns_sooner(ns_sooner(length, most_ns), holders_cover_ns(t, slot));
-	if (length == 0 || (probe->wish_ns == 0 && length != probe->lease_ns))
+	if (length == 0)
 		return 0;
 	if (probe->sent_ns > lease->request_ns) {
 		lease->request_ns = probe->sent_ns;

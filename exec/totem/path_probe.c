@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Sends and answers the probes of paths.  They are PROBE frames with a flag, so nodes of 0.1.0
- * answer them, too.  A large probe tests a size, and goes before the small one of its round.  Where
- * data travels by multicast, a second small probe takes that way, and the path needs both.
+ * Sends and answers the probes of paths, which are PROBE frames with a flag.  A large probe tests a
+ * size, and goes before the small one of its round.  Where data travels by multicast, a second
+ * small probe takes that way, and the path needs both.
  */
 #include "exec/totem/internal.h"
 
@@ -98,8 +98,8 @@ news_take(struct totem *t, const struct paths *paths, const struct path_news *ne
 	for (const struct path_notice *at = news->notice; at < news->notice + news->count; at++)
 		totem_notify(t, notice[at->change], paths->node_id, at->value)->link = at->link;
 	if (news->paths_changed)
-		totem_trace(t, TOTEM_TRACE_PATHS, paths->node_id, paths->usable,
-		    route_links(&t->routing, paths), 0);
+		totem_trace(t, TOTEM_TRACE_PATHS, paths->node_id, paths->usable, t->routing.open,
+		    0);
 	if (news->paths_changed || news->size_changed)
 		routing_choose(t);
 	if (news->heard && totem_is_running(t))
@@ -108,24 +108,22 @@ news_take(struct totem *t, const struct paths *paths, const struct path_news *ne
 		t->timer[TIMER_PATHS] = t->now_ns;
 }
 
-bool
+void
 path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
-	const bool flagged = (header->flags & WIRE_FLAG_PATH) != 0;
 	struct paths *paths = &t->peer[slot].paths;
 	struct path_news news = { .count = 0 };
 	struct wire_path probe;
 
-	if ((!flagged && !paths->is_old) || !wire_path_get(header->body, header->len, &probe))
-		return flagged;
+	if (!wire_path_get(header->body, header->len, &probe))
+		return;
 	if (header->type == WIRE_PROBE_ACK && probe.nonce != 0 && probe.nonce == paths->nonce)
 		paths_on_answer(&t->routing, paths, &probe, &news);
-	else if (header->type != WIRE_PROBE || !flagged || probe.to != t->config.node_id)
-		return flagged;
+	else if (header->type != WIRE_PROBE || probe.to != t->config.node_id)
+		return;
 	else if (paths_on_probe(&t->routing, paths, &probe, &news))
 		probe_send(t, paths->node_id, WIRE_PROBE_ACK, &probe);
 	news_take(t, paths, &news);
 	if (news.heard)
 		bridges_content(t, slot);
-	return true;
 }

@@ -75,7 +75,7 @@ pass_on(struct totem *t, const struct wire_header *header, uint32_t to, const ui
 	struct control control = send_begin(t, header->type, len);
 	struct wire_path probe;
 
-	if (control.frame == NULL || peer->level < TOTEM_LEVEL_BYPASS
+	if (control.frame == NULL || !peer_was_heard(t, to)
 	    || TOTEM_HEADER_BYTES + len > t->config.frame_bytes_max)
 		return;
 	memcpy(control.frame + TOTEM_HEADER_BYTES, body, len);
@@ -138,7 +138,7 @@ relay_leave_ask(struct totem *t, uint32_t slot)
 	struct control control;
 
 	if (!peer->is_said_ended || !t->config.stores_holders || ring->to_count == 0
-	    || ring->level < TOTEM_LEVEL_BYPASS || t->now_ns < peer->leave_asked_ns + RATE_LIMIT_NS)
+	    || t->now_ns < peer->leave_asked_ns + RATE_LIMIT_NS)
 		return;
 	peer->leave_asked_ns = t->now_ns;
 	control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);

@@ -45,7 +45,7 @@ transmit(struct totem *t, bool again)
 		output->again = again;
 		if (t->state == TOTEM_RECOVERY || route_is_shaky(&t->peer[next].paths)
 		    || (again && (sent->repeated || t->order.hold_flag)))
-			output->links = route_links(&t->routing, &t->peer[next].paths);
+			output->links = t->routing.open;
 		sent->repeated = again;
 	}
 	if (again) {

@@ -73,24 +73,13 @@ routing_choose(struct totem *t)
 	    t->current->frame_bytes - TOTEM_TAG_BYTES);
 }
 
-/* Version 0.1.0 fills its frames to the size that the members have agreed on. */
-uint32_t
-size_offer(const struct totem *t, const struct ring *ring)
-{
-	const uint32_t bytes = frame_bytes(t, ring, /* confirmed= */ false) + TOTEM_TAG_BYTES;
-
-	if (ring->level >= TOTEM_LEVEL_LINKS || bytes >= t->config.frame_bytes_max)
-		return t->config.frame_bytes_max;
-	return bytes > TOTEM_FRAME_BYTES_MIN ? bytes : TOTEM_FRAME_BYTES_MIN;
-}
-
 bool
 size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t seq)
 {
 	const struct store_frame frame = store_get(&ring->store, seq);
 
-	return size_offer(t, ring) < ring->frame_bytes || (frame.origin == t->config.node_id
-	    && frame.len > frame_bytes(t, ring, /* confirmed= */ false));
+	return frame.origin == t->config.node_id
+	    && frame.len > frame_bytes(t, ring, /* confirmed= */ false);
 }
 
 void

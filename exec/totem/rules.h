@@ -30,8 +30,6 @@ enum totem_rule {
 	TOTEM_RULE_LATE_DISK,
 	TOTEM_RULE_ADOPTED_MISSING,
 	TOTEM_RULE_BACKLOG,
-	TOTEM_RULE_WITHDRAWAL,
-	TOTEM_RULE_PARTED,
 	TOTEM_RULE_MOVED_ON,
 	TOTEM_RULE_NO_AGREEMENT,
 	/* These rules refuse a node.  An outdated file can also end a membership. */

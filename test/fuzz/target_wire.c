@@ -10,6 +10,7 @@
 #include "test/fuzz/input.h"
 
 #define BYTES_MAX	(128u * 1024u)
+#define PROBE_FLAGS_AT	50u
 
 union body {
 	struct wire_data data;
@@ -131,10 +132,9 @@ probes_check(const uint8_t *bytes, size_t len)
 		const size_t size = probe.sick_node != 0 ? WIRE_PROBE_BYTES : WIRE_PROBE_WISH_BYTES;
 
 		wire_probe_put(&out, &probe);
-		FUZZ_REQUIRE(memcmp(copy, bytes,
-		    probe.complete ? WIRE_PROBE_LEASE_BYTES - 1 : 16) == 0);
-		for (size_t i = WIRE_PROBE_LEASE_BYTES; len >= size && i < size; i++)
-			FUZZ_REQUIRE(copy[i] == bytes[i]);
+		/* The unknown bits of the flags are dropped. */
+		for (size_t i = 0; i < size; i++)
+			FUZZ_REQUIRE(copy[i] == bytes[i] || i == PROBE_FLAGS_AT);
 	}
 	out = buf_writer(copy, sizeof copy);
 	if (wire_receipt_get(bytes, len, &receipt)) {

@@ -160,7 +160,7 @@ notice_is_quarantine(const struct totem_output *output)
 
 	return output->value != 0
 	    && (notice == TOTEM_NOTICE_FAILED_TO_RECEIVE || notice == TOTEM_NOTICE_NOT_RECEIVED
-	    || notice == TOTEM_NOTICE_PARTED || notice == TOTEM_NOTICE_UNANSWERED
+	    || notice == TOTEM_NOTICE_UNANSWERED
 	    || notice == TOTEM_NOTICE_LOSSY || notice == TOTEM_NOTICE_HELD_UP
 	    || notice == TOTEM_NOTICE_NOT_SENT);
 }

@@ -180,9 +180,6 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 		return (struct causes) { "missing frames", .at_other = frames | HIT_TOKEN };
 	if (notice == TOTEM_NOTICE_NOT_RECEIVED || notice == TOTEM_NOTICE_NOT_SENT)
 		return (struct causes) { "missing frames", .at_other = frames };
-	/* The keeper leaves an accuser, because it lacks the same frame as the accused. */
-	if (notice == TOTEM_NOTICE_PARTED)
-		return (struct causes) { "accuser", .at_keeper = frames };
 	if (notice != TOTEM_NOTICE_UNANSWERED)
 		return (struct causes) { .name = NULL };
 	return (struct causes) { "unanswered commit", .at_other = commits | HIT_DISK,

@@ -24,8 +24,8 @@ static const uint64_t rules_of[TOTEM_CAUSE_COUNT] = {
 	    | RULE(MISSING_TOKEN) | RULE(BACKLOG) | RULE(ADOPTED_MISSING),
 	[TOTEM_CAUSE_COMMIT_FAILED] = RULE(MISSING_COMMIT) | RULE(MISSING_JOIN)
 	    | RULE(MISSING_REPORT) | RULE(LATE_DISK) | RULE(LOST_ANSWERS) | RULE(ADOPTED_MISSING),
-	[TOTEM_CAUSE_PARTITIONED] = RULE(WITHDRAWAL) | RULE(PARTED) | RULE(MOVED_ON)
-	    | RULE(NO_AGREEMENT) | RULE(OUTDATED) | RULE(OWN_OUTDATED),
+	[TOTEM_CAUSE_PARTITIONED] = RULE(MOVED_ON) | RULE(NO_AGREEMENT) | RULE(OUTDATED)
+	    | RULE(OWN_OUTDATED),
 };
 
 void
@@ -42,7 +42,7 @@ rules_note(struct host *host, const struct totem_trace *trace)
 void
 rules_check(struct sim *sim, struct host *host, const struct totem_configuration *config)
 {
-	for (size_t i = 0; i < config->left_count && !host->has_released_core; i++) {
+	for (size_t i = 0; i < config->left_count; i++) {
 		const struct totem_departure *left = &config->left[i];
 		const bool is_noted = host->excluded_count == config->left_count
 		    && host->excluded[i].node_id == left->node_id;

@@ -323,7 +323,6 @@ struct host {
 	uint64_t brake_ns;	/* when `brake` changed last */
 	struct nodebits list;	/* its node list, as host indices */
 	uint32_t list_version;
-	bool has_released_core;	/* It records no rules. */
 	struct excluded {
 		uint32_t node_id;
 		enum totem_rule rule;

@@ -26,7 +26,6 @@ stalled_for(uint64_t span_ns, enum standing standing)
 	t->timing.silence_ns = 6 * SEC_NS;
 	t->now_ns = BEGIN_NS + span_ns;
 	t->ours = t->current = &t->ring[0];
-	t->ours->level = TOTEM_LEVEL_OWN;
 	t->ours->member_count = 3;
 	t->ours->out = WIRE_NOBODY;
 	for (uint32_t slot = SELF; slot <= DEGRADED; slot++) {
@@ -220,7 +219,6 @@ START_TEST(ring_that_went_on_outranks_ours)
 	struct totem *t = stalled_for(SEC_NS, STANDING_GOOD);
 	struct peer *peer = &t->peer[HEALTHY];
 
-	peer->level = TOTEM_LEVEL_OWN;
 	nodebits_add(&peer->row.ring_members, HEALTHY);
 	ck_assert(!wait_outranks_ours(t, HEALTHY));
 	nodebits_add(&peer->row.ring_members, DEGRADED);
@@ -240,8 +238,6 @@ START_TEST(needed_node_leaves_quarantine)
 	ck_assert(!peer_is_ignored(t, DEGRADED));
 	detector_clear(t, DEGRADED);
 	ck_assert(!peer_is_ignored(t, DEGRADED));
-	(void) quarantine_begin(t, DEGRADED, QUARANTINE_STRICT);
-	ck_assert(peer_is_ignored(t, DEGRADED));
 }
 END_TEST
 

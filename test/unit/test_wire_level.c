@@ -15,13 +15,13 @@ static const struct {
 	uint16_t flags;
 	enum totem_level level;
 } releases[] = {
-	{ 0, TOTEM_LEVEL_FIRST },
-	{ 1, TOTEM_LEVEL_LINKS },
-	{ 1121, TOTEM_LEVEL_BYPASS },
-	{ 5217, TOTEM_LEVEL_BOUNDS },
-	{ 13409, TOTEM_LEVEL_DEADLINE },
-	{ 29793, TOTEM_LEVEL_PROBATION },
-	{ 62561, TOTEM_LEVEL_VERDICT },
+	{ 0, TOTEM_LEVEL_REFUSED },
+	{ 1, TOTEM_LEVEL_REFUSED },
+	{ 1121, TOTEM_LEVEL_REFUSED },
+	{ 5217, TOTEM_LEVEL_REFUSED },
+	{ 13409, TOTEM_LEVEL_REFUSED },
+	{ 29793, TOTEM_LEVEL_REFUSED },
+	{ 62561, TOTEM_LEVEL_OLDEST },
 };
 
 static unsigned int
@@ -45,11 +45,11 @@ END_TEST
 
 START_TEST(later_levels_need_no_flag)
 {
-	for (unsigned int level = TOTEM_LEVEL_VERDICT; level < TOTEM_LEVEL_VERDICT + 256; level++) {
+	for (unsigned int level = TOTEM_LEVEL_OLDEST; level < TOTEM_LEVEL_OLDEST + 256; level++) {
 		const uint64_t counter = wire_level_counter(level) + CRASH_AHEAD + 1;
 
 		ck_assert_uint_eq(level_received(62561, counter), level);
-		ck_assert_uint_eq(level_received(29793, counter), TOTEM_LEVEL_PROBATION);
+		ck_assert_uint_eq(level_received(29793, counter), TOTEM_LEVEL_REFUSED);
 	}
 }
 END_TEST
@@ -180,6 +180,20 @@ START_TEST(old_release_of_another_cluster_is_a_stranger)
 }
 END_TEST
 
+/* 0.6.0 sends probes of 67 and 75 bytes, and probes of paths of 24. */
+START_TEST(short_probes_are_malformed)
+{
+	static const uint8_t body[80];
+	struct wire_probe probe;
+	struct wire_path path;
+
+	for (size_t len = 0; len <= sizeof body; len++) {
+		ck_assert_int_eq(wire_probe_get(body, len, &probe), len >= 67);
+		ck_assert_int_eq(wire_path_get(body, len, &path), len >= 24);
+	}
+}
+END_TEST
+
 /* A filter on the size must treat a receipt like a probe. */
 START_TEST(receipt_has_the_size_of_a_probe)
 {
@@ -209,6 +223,7 @@ main(void)
 	tcase_add_loop_test(tc, old_release_is_told_once_a_second, 0, 6);
 	tcase_add_loop_test(tc, relayed_frames_and_notices_get_no_answer, 0, 6);
 	tcase_add_test(tc, old_release_of_another_cluster_is_a_stranger);
+	tcase_add_test(tc, short_probes_are_malformed);
 	tcase_add_test(tc, later_levels_need_no_flag);
 	tcase_add_loop_test(tc, receipt_has_the_size_of_a_probe, 0, WIRE_FINDINGS_MAX + 1);
 	suite_add_tcase(suite, tc);

@@ -156,8 +156,6 @@ totem_bypass(const struct totem *t)
 
 	if (t->ours->member_count < 3)
 		shown.state = TOTEM_BYPASS_FEW;
-	else if (!t->ours->has_terms)
-		shown.state = TOTEM_BYPASS_OLD;
 	else if (t->app_open && nodebits_empty(&t->bypass.spare))
 		shown.state = TOTEM_BYPASS_REFUSED;
 	else if (!t->bypass.consents || t->state != TOTEM_OPERATIONAL)

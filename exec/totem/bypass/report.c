@@ -115,7 +115,7 @@ evidence_give(struct totem *t, size_t unknown)
 {
 	struct nodebits mute = { { 0, 0 } };
 
-	if (missing_level(t) < TOTEM_LEVEL_VERDICT || !blocks_commit(t, unknown))
+	if (!blocks_commit(t, unknown))
 		return;
 	if (t->now_ns < t->bypass.owed_ns[unknown] + probing_ns(t) * 3 / 2)
 		return;

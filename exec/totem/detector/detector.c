@@ -123,7 +123,7 @@ probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
 void
 detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	t->watch[slot].has_leases |= probe->complete;
+	t->watch[slot].has_probed = true;
 	lease_on_wish(t, slot, probe);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
 	stall_on_probe(t, slot, probe);
@@ -197,7 +197,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	if (number - 1 >= peer->paths.answers.asked || !has_possible_time)
 		return;
 	t->pause.is_echoed |= answer->sent_ns >= t->pause.ended_ns;
-	watch->has_leases |= answer->complete;
+	watch->has_probed = true;
 	lease_on_wish(t, slot, answer);
 	trip_count(&t->routing, &peer->paths.round_trips, t->now_ns - answer->sent_ns);
 	bridges_content(t, slot);
@@ -389,7 +389,7 @@ outsider_watch(struct totem *t, uint32_t slot)
 	return t->watch[slot].asked_ns + pause_ns;
 }
 
-/* Nodes of version 0.1.0 watch the two members before them, and need their heartbeats. */
+/* The next two members get heartbeats until a probe or an answer has come from them. */
 static uint64_t
 heartbeats_send(struct totem *t)
 {
@@ -406,8 +406,8 @@ heartbeats_send(struct totem *t)
 		const struct watch *watch = &t->watch[slot];
 		struct control control;
 
-		wanted |= !watch->has_leases;
-		if (watch->has_leases || !due || t->state == TOTEM_GATHER)
+		wanted |= !watch->has_probed;
+		if (watch->has_probed || !due || t->state == TOTEM_GATHER)
 			continue;
 		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
 		wire_ring_id_put(&control.body, &t->ours->id);
@@ -445,8 +445,7 @@ circuit_confirm(struct totem *t, uint64_t passed_ns)
 
 	t->pause.is_echoed |= passed_ns >= t->pause.ended_ns;
 	t->order.renewed_ns = t->now_ns;
-	t->order.withholds = (t->stall.limits || t->missing.limits)
-	    && ring->level >= TOTEM_LEVEL_DEADLINE;
+	t->order.withholds = t->stall.limits || t->missing.limits;
 	for (size_t i = 0; i < ring->member_count; i++) {
 		if (ring->slot[i] == SELF || i == ring->out)
 			continue;
@@ -499,7 +498,7 @@ detector_on_restart(struct totem *t, uint32_t slot)
 	missing_forget(t, slot);
 	watch->probation = (struct probation) { .has_failed = false };
 	watch->withheld.lease_ns = 0;
-	watch->has_leases = false;
+	watch->has_probed = false;
 	watch->refusal.recorded = 0;
 	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
 	watch->told_until_ns = 0;

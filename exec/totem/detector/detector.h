@@ -26,8 +26,6 @@ struct stall {
 	bool has_marks;			/* some standing is not good */
 	bool runs;			/* the last rotation was good enough to end a stall */
 	bool limits;			/* a member of the circuit gets no full promise */
-	bool blocks;			/* it is not sound */
-	bool blames;			/* it is lossy; members of 0.3.0 want to know that */
 	uint32_t expected_votes;	/* 0: one for each known node */
 	uint64_t isolated_ns;		/* when the fault last may have been ours */
 	uint64_t served_ns;		/* the last rotation that delivered to the programs */
@@ -105,10 +103,8 @@ void stall_restart(struct totem *t);	/* what has happened so far is nobody's fau
 void stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idle);
 void stall_on_install(struct totem *t);
 void stall_on_knock(struct totem *t, uint32_t slot);
-bool stall_keeps_token(struct totem *t);
 
 /* missing.c */
-enum totem_level missing_level(const struct totem *t);	/* of the ring that runs or forms */
 /* Whether the node belongs to the ring that runs, forms or is proposed. */
 bool missing_concerns(const struct totem *t, uint32_t slot);
 /* The `lacking` members do not get a frame of ours, or we do not get theirs. */

@@ -79,8 +79,7 @@ struct evidence {
 
 enum penalty {				/* for missing frames */
 	PENALTY_AFFORDABLE,		/* a quarantine, unless quorum needs the node (M5) */
-	PENALTY_QUARANTINE,		/* a quarantine that ends when quorum needs the node */
-	PENALTY_STRICT			/* a quarantine by the rules of earlier releases */
+	PENALTY_QUARANTINE		/* a quarantine that ends when quorum needs the node */
 };
 
 struct exclusion {

@@ -13,14 +13,6 @@
  */
 #include "exec/totem/detector/private.h"
 
-enum totem_level
-missing_level(const struct totem *t)
-{
-	const bool is_forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
-
-	return is_forming ? t->forming->level : totem_ring_level(t);
-}
-
 bool
 missing_concerns(const struct totem *t, uint32_t slot)
 {
@@ -144,8 +136,7 @@ blocks_its_merge(const struct totem *t, uint32_t slot, enum missing_kind kind)
 	    && (kind == MISSING_DATA || kind == MISSING_TOKEN || kind == MISSING_COMMIT);
 }
 
-/* A node that was recently in quarantine gets only the shortest wait for these kinds, as in earlier
- * releases.  Those releases excluded no member for the remaining kinds. */
+/* A node that was recently in quarantine gets only the shortest wait for these kinds. */
 static bool
 has_short_timeout(enum missing_kind kind)
 {
@@ -362,7 +353,6 @@ missing_observe(struct totem *t, enum missing_kind kind, struct nodebits lacking
 	struct nodebits faulty = lacking;
 
 	cs_assert(!nodebits_has(&lacking, SELF) && nodebits_within(&lacking, &members));
-	cs_assert(missing_level(t) >= TOTEM_LEVEL_VERDICT);
 	if (is_own_fault(t, lacking, nodebits_count(&members)))
 		faulty = nodebits_minus(members, lacking);
 	for (uint32_t slot = SELF; slot < t->peer_count; slot++)

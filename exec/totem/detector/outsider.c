@@ -18,7 +18,7 @@ outweighs(const struct totem *t, struct nodebits theirs, struct nodebits accuser
 		return peers_votes(t, theirs) > peers_votes(t, ours);
 	if (!nodebits_empty(&allies))
 		return false;
-	return t->quorum == TOTEM_INQUORATE && totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
+	return t->quorum == TOTEM_INQUORATE;
 }
 
 /* We take such a ring as it is, because we cannot join it without that node. */
@@ -116,8 +116,8 @@ outsider_on_answer(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
 	struct watch *watch = &t->watch[slot];
-	const bool may_end = cause_is_blame(peer->given_up) && watch->quarantine_ns == QUARANTINE_NS
-	    && totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
+	const bool may_end = cause_is_blame(peer->given_up)
+	    && watch->quarantine_ns == QUARANTINE_NS;
 
 	cs_assert(!nodebits_has(&t->ours->set, slot));
 	if (may_end && answer_was_prompt(&peer->paths.answers))

@@ -14,9 +14,9 @@ enum standing {			/* of a peer in this stall; D2 of stall.c */
 	STANDING_SICK		/* it has lost answers, or has been silent */
 };
 
-enum standing_reason {		/* exec/log/record_sites.c has their words */
+enum standing_reason {		/* Records store these numbers; see exec/log/record_sites.c. */
 	BY_ANSWERS, BY_END_OF_STALL, BY_ROTATION, BY_JOINING, BY_NEW_DELAY, BY_OWN_FAULT,
-	BY_OLD_VERSION, BY_RESTART, BY_RETURN
+	BY_RESTART = 7, BY_RETURN
 };
 
 struct probation {
@@ -29,8 +29,7 @@ struct probation {
 
 enum quarantine_kind {
 	QUARANTINE_STALL,	/* for lost or late answers (D8) */
-	QUARANTINE_MISSING,	/* for missing frames or a late disk (M5) */
-	QUARANTINE_STRICT	/* by the rules of earlier releases, whatever the votes are */
+	QUARANTINE_MISSING	/* for missing frames or a late disk (M5) */
 };
 
 struct missing {		/* the evidence that one node blocks the ring (missing.c) */
@@ -79,7 +78,7 @@ struct watch {			/* of one peer, in the same slot as its struct peer */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint64_t cleared_ns;	/* when it was first heard, a verdict ended, or we resumed */
 	uint32_t probes_sent;	/* since it is suspected */
-	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
+	bool has_probed;	/* or answered a probe, so it gets no heartbeats */
 	/* the node delayed the ring, so we ignore it until this time */
 	uint64_t quarantine_until_ns;
 	enum quarantine_kind quarantine_kind;
@@ -176,12 +175,4 @@ bool probation_needs_probes(const struct totem *t, uint32_t slot);
 bool probation_runs(const struct totem *t, uint32_t slot);
 uint64_t probation_end_ns(const struct totem *t, uint32_t slot);	/* NEVER in a gap */
 bool probation_keeps_out(const struct totem *t, uint32_t slot);
-
-/* stuck.c: called after each new token */
-#define HALVES		2u	/* the periods in the shortest wait for a frame */
-bool stuck_has_waited(const struct totem *t, uint32_t halves);
-
-/* stuck_mixed.c */
-void stuck_mixed_judge(struct totem *t, const struct ring *ring, uint32_t owner);
-void stuck_mixed_adopt(struct totem *t, uint32_t from);
 #endif

@@ -192,7 +192,7 @@ probation_keeps_out(const struct totem *t, uint32_t slot)
 {
 	if (!t->stall.allows_probation)
 		return false;
-	if (!probation_runs(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_PROBATION)
+	if (!probation_runs(t, slot))
 		return false;
 	if (peer_is_member(t, slot) || is_wanted_by_member(t, slot))
 		return false;

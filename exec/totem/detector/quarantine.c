@@ -97,7 +97,7 @@ quarantine_keeps_out(const struct totem *t, uint32_t slot)
 	if (t->now_ns < watch->retry_ns)
 		return true;
 	if (watch->quarantine_kind != QUARANTINE_MISSING)
-		return watch->quarantine_kind == QUARANTINE_STRICT && quarantine_runs(t, slot);
+		return false;
 	if (!quarantine_runs(t, slot) && !awaits_next_ring(t, slot))
 		return false;
 	return quarantine_is_affordable(t, slot);

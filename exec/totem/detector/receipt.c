@@ -107,7 +107,7 @@ frame_judge(struct totem *t)
 	if (nodebits_empty(&lacking) && owner != SELF && owner != NO_SLOT
 	    && nodebits_has(&members, owner))
 		nodebits_add(&lacking, owner);
-	/* Earlier releases give a node whose frames reach no other node half as long again. */
+	/* A node whose frames reach no other node has half as long again. */
 	if (nodebits_count(&lacking) + 1 == nodebits_count(&members))
 		wait_ns += wait_ns / 2;
 	missing_observe(t, MISSING_DATA, lacking, members, stuck->since_ns + wait_ns);
@@ -197,7 +197,7 @@ round_send(struct totem *t, bool asks_all, bool tests_token)
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		struct wire_receipt query = { .is_query = true };
 
-		if (!missing_concerns(t, slot) || t->peer[slot].level < TOTEM_LEVEL_VERDICT)
+		if (!missing_concerns(t, slot))
 			continue;
 		if (!asks_all && slot != successor(t))
 			continue;
@@ -213,9 +213,8 @@ uint64_t
 receipts_watch(struct totem *t)
 {
 	struct receipts *receipts = &t->receipts;
-	const bool is_known = missing_level(t) >= TOTEM_LEVEL_VERDICT;
-	const bool doubts_frame = is_known && is_frame_in_doubt(t);
-	const bool doubts_token = is_known && is_token_in_doubt(t);
+	const bool doubts_frame = is_frame_in_doubt(t);
+	const bool doubts_token = is_token_in_doubt(t);
 	bool asks_all;
 
 	if (!doubts_frame)

@@ -213,8 +213,7 @@ could_have_quorum(const struct totem *t, struct side side)
 	if (votes == t->peer[SELF].votes && t->ours->member_count > 2)
 		return false;
 	if (2 * votes == expected)
-		return side.may_be_half && breaks_tie
-		    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
+		return side.may_be_half && breaks_tie;
 	return 2 * votes > expected;
 }
 
@@ -251,7 +250,7 @@ bool
 may_act(const struct totem *t, struct side side)
 {
 	side.only_better = true;
-	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && could_have_quorum(t, side);
+	return could_have_quorum(t, side);
 }
 
 /* A later time can only take peers from the side, so a binary search finds the latest one. */

@@ -56,7 +56,6 @@ marks_clear(struct totem *t, enum standing_reason reason)
 	}
 	t->stall.has_marks = is_told;
 	t->stall.limits &= is_told;
-	t->stall.blocks = false;
 	t->stall.cleared_ns = t->stall.marked_ns = t->stall.excused_ns = t->now_ns;
 }
 
@@ -146,7 +145,7 @@ awaits_recovery(const struct totem *t)
 		if (!peer_is_member(t, slot) || !has_just_ended_long_outage(t, slot))
 			continue;
 		if (has_slow_member(t, slot) && could_have_quorum(t, side_without(slot)))
-			return totem_ring_level(t) >= TOTEM_LEVEL_PROBATION;
+			return true;
 	}
 	return false;
 }
@@ -298,10 +297,7 @@ peer_look(struct totem *t, uint32_t slot)
 	/* D7.  After an outage of this node, a member needs two round trips to be sound again. */
 	if (t->now_ns < t->stall.isolated_ns + probing_ns(t) / 2 + 2 * trip_ns)
 		return;
-	/* Version 0.3.0 forgets a sickness at the next sound answer, and all must judge alike. */
-	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT)
-		standing_set(t, slot, STANDING_GOOD, BY_OLD_VERSION);
-	else if (grade != GRADE_PROMPT)
+	if (grade != GRADE_PROMPT)
 		standing_lower(t, slot, grade == GRADE_SLOW ? STANDING_SLOW : STANDING_SICK);
 }
 
@@ -385,7 +381,7 @@ stall_look(struct totem *t)
 		marks_clear(t, BY_END_OF_STALL);
 	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
 		stall_on_rotation(t, 0, /* is_open= */ true, /* is_idle= */ false);
-	t->stall.limits = t->stall.blocks = t->stall.blames = false;
+	t->stall.limits = false;
 	if (!t->stall.has_marks && t->now_ns <= t->stall.since_ns + probing_ns(t) / 2)
 		return;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
@@ -407,9 +403,6 @@ stall_look(struct totem *t)
 		if (!peer_is_member(t, slot) || stall_promise_ns(t, slot, length) == length)
 			continue;
 		t->stall.limits = true;
-		if (nodebits_has(&t->current->set, slot))
-			t->stall.blocks |= !peer_is_sound(t, slot);
-		t->stall.blames |= t->peer[slot].paths.answers.is_lossy;
 	}
 }
 
@@ -422,7 +415,6 @@ stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe)
 {
 	uint32_t marked[TOTEM_NODES_MAX], count = 0, slot;
 
-	probe->blames = t->stall.blames && peer_is_sound(t, to);
 	for (slot = 1; slot < t->peer_count && t->stall.has_marks; slot++)
 		if (peer_is_member(t, slot) && deadline_ns(t, slot) != NEVER)
 			marked[count++] = slot;
@@ -489,13 +481,6 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 	return until_ns - t->now_ns;
 }
 
-/* Version 0.3.0 takes each token for a promise of its whole circuit. */
-bool
-stall_keeps_token(struct totem *t)
-{
-	return t->stall.blocks && t->current->level < TOTEM_LEVEL_DEADLINE;
-}
-
 /* --- D5 and D6: the evidence for exclusion.c --- */
 
 void
@@ -519,9 +504,7 @@ stall_evidence_fill(const struct totem *t, uint32_t slot, struct stall_evidence 
 	e->has_stronger_ring = !nodebits_has(&t->ours->set, slot)
 	    && peer_has_stronger_ring(t, slot);
 	e->is_unasked = t->now_ns >= watch->asked_ns + probing_ns(t) / 2;
-	/* Version 0.3.0 knows no other blame. */
-	e->is_lossy = answers->is_lossy || answers_are_mostly_lost(answers)
-	    || totem_ring_level(t) < TOTEM_LEVEL_DEADLINE;
+	e->is_lossy = answers->is_lossy || answers_are_mostly_lost(answers);
 	e->owed_ns = answers->owed_ns;
 	e->deadline_ns = deadline_ns(t, slot);
 	e->told_ns = told_deadline_ns(t, slot);

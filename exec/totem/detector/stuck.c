@@ -11,33 +11,29 @@
  */
 #include "exec/totem/detector/private.h"
 
-/* The shortest wait for a frame is two periods.  A period has at least HALF_NS and half of the
- * setting fail_recv_rotations.  On a slow ring HALF_SLOW_NS and HALF_SLOW_COUNT are enough. */
-#define HALF_NS			SEC_NS
-#define HALF_SLOW_NS		(2 * SEC_NS)
-#define HALF_SLOW_COUNT		50u
+/* The shortest wait for a frame has at least WAIT_NS and the setting fail_recv_rotations.  On a
+ * slow ring WAIT_SLOW_NS and WAIT_SLOW_ROUNDS are enough. */
+#define WAIT_NS			(2 * SEC_NS)
+#define WAIT_SLOW_NS		(4 * SEC_NS)
+#define WAIT_SLOW_ROUNDS	100u
 #define SIZE_NS			(30 * MS_NS)
 #define SLOW_BLOCK_ROUNDS	4u	/* A request and its answer take fewer. */
 
-bool
-stuck_has_waited(const struct totem *t, uint32_t halves)
+static bool
+has_waited(const struct totem *t)
 {
 	const uint64_t age_ns = t->now_ns - t->order.stuck.since_ns, rounds = t->order.stuck.rounds;
-	const bool is_slow = age_ns >= halves * HALF_SLOW_NS && rounds >= halves * HALF_SLOW_COUNT;
+	const bool is_slow = age_ns >= WAIT_SLOW_NS && rounds >= WAIT_SLOW_ROUNDS;
 
-	if (age_ns < halves * HALF_NS)
+	if (age_ns < WAIT_NS)
 		return false;
-	return is_slow || 2 * rounds >= (uint64_t) halves * t->timing.fail_recv_rotations;
+	return is_slow || rounds >= t->timing.fail_recv_rotations;
 }
 
-/* Earlier releases start their wait again when another member becomes the owner of the aru. */
 static bool
-is_at_the_same_place(const struct stuck *stuck, const struct ring *ring,
-    const struct wire_token *token)
+is_at_the_same_place(const struct stuck *stuck, const struct wire_token *token)
 {
-	if (token->aru_owner == 0 || stuck->owner == 0 || token->aru != stuck->aru)
-		return false;
-	return token->aru_owner == stuck->owner || ring->level >= TOTEM_LEVEL_VERDICT;
+	return token->aru_owner != 0 && stuck->owner != 0 && token->aru == stuck->aru;
 }
 
 /* A long backlog can hold up a recovery although its member answers promptly.  That member then has
@@ -110,14 +106,14 @@ ring_throttle(struct totem *t)
 	const uint64_t age_ns = t->now_ns - stuck->old_ns;
 
 	if (stuck->rounds >= SIZE_ROUNDS)
-		stuck->blocks |= age_ns >= HALVES * HALF_NS;
+		stuck->blocks |= age_ns >= WAIT_NS;
 	else if (stuck->rounds >= SLOW_BLOCK_ROUNDS)
-		stuck->blocks |= age_ns >= HALVES * HALF_SLOW_NS;
+		stuck->blocks |= age_ns >= WAIT_SLOW_NS;
 	if (stuck->brakes)
 		return;
-	stuck->brakes = stuck_has_waited(t, HALVES);
+	stuck->brakes = has_waited(t);
 	stuck->earliest_ns = stuck->brakes ? t->now_ns
-	    : ns_later(stuck->since_ns + HALVES * HALF_SLOW_NS, t->now_ns + HALF_NS);
+	    : ns_later(stuck->since_ns + WAIT_SLOW_NS, t->now_ns + WAIT_NS / 2);
 }
 
 /* No node can join during a recovery.  If the members cannot exclude the one that blocks it, a
@@ -149,7 +145,7 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 		    .lasted_ns = t->now_ns - t->stall.since_ns });
 		return;
 	}
-	if (!is_at_the_same_place(stuck, ring, token)) {
+	if (!is_at_the_same_place(stuck, token)) {
 		place_note(t, token);
 		return;
 	}
@@ -162,10 +158,8 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	if (stuck->rounds >= SIZE_ROUNDS && t->now_ns - stuck->since_ns >= SIZE_NS
 	    && size_needs_ring(t, ring, token->aru + 1))
 		gather_begin(t, TOTEM_CAUSE_FRAME_SIZE, token->aru_owner);
-	else if (ring->level >= TOTEM_LEVEL_VERDICT)
-		ring_throttle(t);
 	else
-		stuck_mixed_judge(t, ring, owner);
+		ring_throttle(t);
 	helper_invite(t);
 }
 
@@ -183,7 +177,6 @@ void
 stuck_adopt(struct totem *t, uint32_t from)
 {
 	const struct row *row = &t->peer[from].row;
-	struct nodebits mates = t->gather.mates;
 
 	cs_assert(t->state == TOTEM_GATHER);
 	if (row->state != TOTEM_GATHER || row->epoch <= t->peer[from].committed_epoch)
@@ -192,14 +185,6 @@ stuck_adopt(struct totem *t, uint32_t from)
 		return;
 	if (t->ours->member_count <= 1)
 		verdicts_respect(t, from);
-	if (!nodebits_has(&mates, from) || is_from_a_later_ring(t, row))
-		return;
-	/* The daemons that have ended do not count when we choose between old and new rules. */
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (t->peer[slot].ended)
-			nodebits_remove(&mates, slot);
-	if (peers_level(t, &mates) >= TOTEM_LEVEL_VERDICT)
+	if (nodebits_has(&t->gather.mates, from) && !is_from_a_later_ring(t, row))
 		verdicts_adopt(t, from);
-	else
-		stuck_mixed_adopt(t, from);
 }

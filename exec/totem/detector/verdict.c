@@ -52,8 +52,7 @@ missing_penalise(struct totem *t, uint32_t slot, const struct exclusion *why)
 		return;
 	}
 	totem_notify(t, is_commit ? TOTEM_NOTICE_UNANSWERED : TOTEM_NOTICE_FAILED_TO_RECEIVE,
-	    node_id, quarantine_begin(t, slot, why->penalty == PENALTY_STRICT ? QUARANTINE_STRICT
-	    : QUARANTINE_MISSING));
+	    node_id, quarantine_begin(t, slot, QUARANTINE_MISSING));
 }
 
 static void
@@ -182,11 +181,7 @@ verdicts_respect(struct totem *t, uint32_t from)
 
 	if (nodebits_has(&named, SELF) || peer_is_ignored(t, from))
 		return;
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		const bool is_current = t->peer[from].level >= TOTEM_LEVEL_VERDICT
-		    && t->peer[slot].level >= TOTEM_LEVEL_VERDICT;
-
-		if (is_current && nodebits_has(&excluded, slot))
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (peer_was_heard(t, slot) && nodebits_has(&excluded, slot))
 			t->watch[slot].retry_ns = t->now_ns + RETRY_NS;
-	}
 }

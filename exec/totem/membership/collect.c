@@ -51,7 +51,7 @@ collect_propose(struct totem *t)
 			continue;
 		if (collect_is_plain(peer->given_up))
 			nodebits_remove(&set, slot);
-		else if (peer->given_up != TOTEM_CAUSE_NONE || peer->level < TOTEM_LEVEL_BYPASS
+		else if (peer->given_up != TOTEM_CAUSE_NONE
 		    || peer->left_how == TOTEM_CAUSE_RESTARTED || report_keeps_apart(t, slot)
 		    || peer_is_ignored(t, slot) || outdated_keeps_apart(t, slot))
 			return false;

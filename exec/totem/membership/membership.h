@@ -68,7 +68,6 @@ struct commit {
 	struct totem_ring_id blob_ring;
 	enum wire_type blob_type;
 	uint8_t blob_count;
-	size_t blob_segment_bytes;
 	uint64_t blob_have;		/* one bit for each segment that we have */
 	size_t blob_len;
 };
@@ -178,7 +177,6 @@ struct wait {
 
 struct wait wait_decide(unsigned int facts, uint64_t since_ns, const struct wait_spans *spans);
 uint64_t wait_round_ns(const struct totem *t);		/* of JOINs from all to all */
-uint64_t wait_disk_ns(const struct totem *t);	/* the shortest wait for a member's disk */
 void wait_renew(struct totem *t, struct nodebits set);	/* their waits count from now on */
 bool wait_outranks_ours(const struct totem *t, uint32_t slot);
 bool wait_yields(const struct totem *t);

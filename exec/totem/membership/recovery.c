@@ -106,7 +106,7 @@ needs_test(const struct totem *t)
 {
 	const struct ring *ring = t->forming;
 
-	for (size_t i = 0; i < ring->member_count && ring->level >= TOTEM_LEVEL_VERDICT; i++)
+	for (size_t i = 0; i < ring->member_count; i++)
 		if (i != ring->my_index && quarantine_demands_test(t, ring->slot[i]))
 			return true;
 	return false;

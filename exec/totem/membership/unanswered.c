@@ -28,15 +28,13 @@ is_unreachable(const struct totem *t, uint32_t slot)
 	return t->peer[slot].paths.answers.trip_until_ns == 0 && !nodebits_has(&t->ours->set, slot);
 }
 
-/* Whether the peer loses or delays answers, and so may make other nodes change their proposals.
- * Normally only the nodes of the forming ring count.  If that ring has a node of 0.5.0 or earlier,
- * all members count, because a verdict then comes much sooner. */
+/* Whether a node of the forming ring loses or delays answers, and so may make other nodes change
+ * their proposals. */
 static bool
 may_disturb(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const bool counts = t->forming->level >= TOTEM_LEVEL_VERDICT
-	    ? nodebits_has(&t->forming->set, slot) : peer_is_member(t, slot);
+	const bool counts = nodebits_has(&t->forming->set, slot);
 
 	if (!counts || peer->ended || t->now_ns >= peer->heard_ns + UNANSWERED_FORGOTTEN_NS)
 		return false;
@@ -58,8 +56,6 @@ owes_answer(const struct totem *t, const struct answers *answers)
 static bool
 has_no_excuse(const struct totem *t, uint32_t slot)
 {
-	if (totem_ring_level(t) < TOTEM_LEVEL_BOUNDS)
-		return true;
 	if (is_unreachable(t, slot))
 		return peer_mutual(t, slot);
 	for (uint32_t other = 1; other < t->peer_count; other++)

@@ -36,7 +36,8 @@ wait_round_ns(const struct totem *t)
 	return ROUND_PAIR_NS * t->peer_count * t->peer_count;
 }
 
-uint64_t
+/* The shortest wait for a member's disk. */
+static uint64_t
 wait_disk_ns(const struct totem *t)
 {
 	return ns_later(t->timing.silence_ns / 2, paced_ns(t, SEC_NS));
@@ -125,8 +126,6 @@ wait_outranks_ours(const struct totem *t, uint32_t slot)
 	const struct nodebits ring = t->peer[slot].row.ring_members;
 	const struct nodebits rest = nodebits_minus(t->ours->set, ring);
 
-	if (t->peer[slot].level < TOTEM_LEVEL_BYPASS)
-		return false;
 	return nodebits_has(&ring, SELF) || peers_votes(t, ring) > peers_votes(t, rest);
 }
 
@@ -164,7 +163,7 @@ has_reported_late_disk(const struct totem *t, uint32_t slot)
 {
 	const struct row *row = &t->peer[slot].row;
 
-	if (!row->unready || totem_ring_level(t) < TOTEM_LEVEL_VERDICT)
+	if (!row->unready)
 		return false;
 	return nodebits_has(&t->ours->set, slot) && !wire_ring_id_none(&row->ring)
 	    && row->ring.seq <= t->ours->id.seq;
@@ -186,7 +185,7 @@ keeps_its_place(const struct totem *t, uint32_t slot)
 	const uint64_t answered_ns = peer->paths.answers.sound_ns;
 	const bool gets_our_joins = gather_joined(t, slot) && nodebits_has(&peer->row.mutual, SELF);
 
-	if (t->quorum != TOTEM_INQUORATE || totem_ring_level(t) < TOTEM_LEVEL_VERDICT)
+	if (t->quorum != TOTEM_INQUORATE)
 		return false;
 	if (gets_our_joins || peer->row.ring.seq > t->ours->id.seq)
 		return false;
@@ -212,9 +211,8 @@ facts_of(const struct totem *t, uint32_t slot, bool ring_yields)
 	if (yields || outdated_keeps_apart(t, slot) || report_keeps_apart(t, slot)
 	    || (peer->row.state == TOTEM_OPERATIONAL && row_has_moved_on(t, &peer->row)))
 		return FACT_INVITED | joined | verdicts_weigh(t, slot);
-	/* Beside an earlier version, no verdict ends the wait for a lossy member. */
 	return FACT_MATE | joined | verdicts_weigh(t, slot)
-	    | (peer_is_sound(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_BOUNDS ? FACT_SOUND : 0);
+	    | (peer_is_sound(t, slot) ? FACT_SOUND : 0);
 }
 
 /* The member's other waits begin when its disk has answered. */
@@ -311,6 +309,5 @@ waits_look(struct totem *t)
 			unfit_until_ns = ns_later(unfit_until_ns, wait.until_ns);
 		}
 	}
-	if (totem_ring_level(t) >= TOTEM_LEVEL_VERDICT)
-		evidence_look(t, unfit, unfit_until_ns);
+	evidence_look(t, unfit, unfit_until_ns);
 }

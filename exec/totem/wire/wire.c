@@ -13,7 +13,7 @@ _Static_assert(TOTEM_HEADER_BYTES + 48 + 6 * TOTEM_NODES_MAX + TOTEM_TAG_BYTES
 _Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * TOTEM_RTR_RANGES_MAX + TOTEM_TAG_BYTES
     <= TOTEM_FRAME_BYTES_MIN, "a full token fits in the smallest frame");
 _Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * WIRE_RANGES_MADE <= TOTEM_FRAME_BYTES_NARROW,
-    "a token without requests of nodes of 0.1.0 passes a narrow path");
+    "a token with the requests that members add passes a narrow path");
 _Static_assert(TOTEM_HEADER_BYTES + WIRE_REPORT_BYTES_MAX <= TOTEM_FRAME_BYTES_NARROW,
     "a report passes a narrow path");
 
@@ -464,17 +464,15 @@ wire_report_get(const uint8_t *body, size_t len, struct wire_report *report)
 	return buf_reader_ok(&in);
 }
 
-/* Each version has appended fields, and later ones may append more. */
+/* The last two fields are optional, and later versions may append more. */
 static void
 probe_pass(struct pass p, struct wire_probe *probe, size_t len)
 {
-	uint8_t flags = (uint8_t) (probe->released | probe->blames << 1 | probe->patient << 2
-	    | probe->settled << 3 | probe->knows_peers << 4 | probe->had_company << 7);
+	uint8_t flags = (uint8_t) (probe->released | probe->patient << 2 | probe->settled << 3
+	    | probe->knows_peers << 4 | probe->had_company << 7);
 
 	FIELD(p, u64, probe->stamp);
 	FIELD(p, u64, probe->sent_ns);
-	if (len < WIRE_PROBE_LEASE_BYTES)
-		return;
 	FIELD(p, u64, probe->lease_ns);
 	FIELD(p, u64, probe->ring_seq);
 	FIELD(p, u64, probe->version);
@@ -482,13 +480,10 @@ probe_pass(struct pass p, struct wire_probe *probe, size_t len)
 	FIELD(p, u16, probe->weight);
 	FIELD(p, u8, flags);
 	probe->released = (flags & 1) != 0;
-	probe->blames = (flags & 2) != 0;
 	probe->patient = (flags & 4) != 0;
 	probe->settled = (flags & 8) != 0;
 	probe->knows_peers = (flags & 0x10) != 0;
 	probe->had_company = (flags & 0x80) != 0;
-	if (len < WIRE_PROBE_WISH_BYTES)
-		return;
 	FIELD(p, u64, probe->list_hash);
 	FIELD(p, u64, probe->wish_ns);
 	if (len < WIRE_PROBE_BYTES)
@@ -511,7 +506,7 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *probe)
 {
 	struct buf_reader in = buf_reader(body, len);
 
-	*probe = (struct wire_probe) { .complete = len >= WIRE_PROBE_LEASE_BYTES };
+	*probe = (struct wire_probe) { 0 };
 	probe_pass((struct pass) { .in = &in }, probe, len);
 	return buf_reader_ok(&in);
 }
@@ -544,10 +539,8 @@ wire_path_get(const uint8_t *body, size_t len, struct wire_path *probe)
 	probe->large = (kind & 1) != 0;
 	probe->paired = (kind & 2) != 0;
 	probe->by_group = (kind & 4) != 0;
-	if (len >= WIRE_PATH_BYTES) {
-		probe->to = buf_get_u32(&in);
-		probe->count = buf_get_u32(&in);
-	}
+	probe->to = buf_get_u32(&in);
+	probe->count = buf_get_u32(&in);
 	return buf_reader_ok(&in) && probe->link < TOTEM_LINKS_MAX;
 }
 

@@ -69,4 +69,3 @@ CALL(void, totem_round_trips_clear, (struct totem *t), (t))
 CALL(struct totem_path, totem_path, (const struct totem *t, uint32_t node_id, uint32_t link), (t,
     node_id, link))
 CALL(void, totem_paths_test, (struct totem *t), (t))
-CALL(enum totem_level, totem_ring_level, (const struct totem *t), (t))

@@ -43,7 +43,7 @@ release_refuse(const char *path, const char *reason)
 static void
 release_load(void)
 {
-	static const size_t shape[] = CORE_SHAPE(0);
+	static const size_t shape[] = CORE_SHAPE;
 	char path[PATH_MAX];
 	void *object;
 
@@ -92,8 +92,7 @@ __wrap_totem_new(const struct totem_config *config, struct totem **ret_totem)
 	struct host *host = config->trace_host;
 	int r;
 
-	host->has_released_core = starts_released(host);
-	if (!host->has_released_core)
+	if (!starts_released(host))
 		return __real_totem_new(config, ret_totem);
 	if (released == NULL)
 		release_load();
