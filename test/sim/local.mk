@@ -23,7 +23,15 @@ libsim_la_LIBADD = libtotem.la libbase.la
 check_PROGRAMS += test/sim/vs
 test_sim_vs_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_long.c \
 	test/sim/command.c test/sim/vs.c
-test_sim_vs_LDADD = libsim.la
+test_sim_vs_LDADD = libsim.la -ldl
+# With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
+mixed_sources = test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
+	test/sim/mixed/table.h
+mixed_calls = totem_new totem_free \
+	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.inc)
+mixed_ldflags = $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
+test_sim_vs_SOURCES += $(mixed_sources)
+test_sim_vs_LDFLAGS = $(AM_LDFLAGS) $(mixed_ldflags) -Wl,--wrap=rules_check
 
 # Process groups on the simulated cluster.  The program contains the library, the daemon's engine
 # loader, its synchronisation and its connections to clients.  It loads the engines of this build.
@@ -62,13 +70,9 @@ test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
 	test/sim/cpg/patience.c test/sim/cpg/forecast.c test/sim/cpg/everyday_missed.c \
 	test/sim/cpg/outdated.c test/sim/cpg/refusal_tap.c test/sim/cpg/refusal_tap.h
-# With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
-test_sim_vc_SOURCES += test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
-	test/sim/mixed/table.h
-mixed_calls = totem_new totem_free \
-	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.inc)
+test_sim_vc_SOURCES += $(mixed_sources)
 test_sim_vc_LDFLAGS += -Wl,--wrap=host_node_info,--wrap=outdated_on_probe
-test_sim_vc_LDFLAGS += $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
+test_sim_vc_LDFLAGS += $(mixed_ldflags)
 TESTS += test/sim/mixed.sh
 EXTRA_DIST += test/sim/mixed.sh test/sim/mixed/table.c
 DISTCLEANFILES += test/sim/released/*/*

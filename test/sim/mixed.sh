@@ -29,10 +29,12 @@ release_take()
 }
 
 # A sweep proves nothing unless daemons of both versions have worked in one ring.
-sweep()			# SEEDS OPTION...
+sweep()			# PROGRAM SEEDS OPTION...
 {
-	status=0
-	report=$(test/sim/vc --seeds "${SIM_FIRST:-1}" "$@" --nodes-min 2 --jobs 2) || status=$?
+	program=$1 status=0
+	shift
+	report=$("test/sim/$program" --seeds "${SIM_FIRST:-1}" "$@" --nodes-min 2 --jobs 2) ||
+		status=$?
 	echo "$report"
 	[ $status = 0 ] || exit 1
 	echo "$report" | grep -q '^reached in *[1-9].*: a released daemon works' && return
@@ -45,12 +47,13 @@ case ${1-} in
 --build) exit 0 ;;
 ?*) exec env "$@" ;;
 esac
+sweep vs 6 --nodes-max 5
 export SIM_QUORUM=progress
-sweep 20 --nodes-max 5
+sweep vc 20 --nodes-max 5
 export SIM_QUORUM=only
-sweep 10 --nodes-max 5 --seconds 15
+sweep vc 10 --nodes-max 5 --seconds 15
 export SIM_QUORUM=progress SIM_WITNESS=yes
-sweep 6 --nodes-max 4
+sweep vc 6 --nodes-max 4
 unset SIM_WITNESS
 export SIM_MISSED=yes
-sweep 10 --nodes-max 5 --seconds 20
+sweep vc 10 --nodes-max 5 --seconds 20

@@ -4,6 +4,17 @@
  * vs: the ring alone, its properties V1 to V14.
  */
 #include "test/sim/campaign.h"
+#include "test/sim/mixed/mixed.h"
+
+typeof(rules_check) __real_rules_check, __wrap_rules_check;
+
+/* The host calls this function for each new ring. */
+void
+__wrap_rules_check(struct sim *sim, struct host *host, const struct totem_configuration *config)
+{
+	__real_rules_check(sim, host, config);
+	mixed_ring_note(sim, host);
+}
 
 static const struct lie *
 vs_lie(size_t index)

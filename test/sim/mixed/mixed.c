@@ -9,10 +9,10 @@
  */
 #include <dlfcn.h>
 #include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "test/sim/cpg/cpg.h"
 #include "test/sim/mixed/mixed.h"
 #include "test/sim/mixed/table.h"
 #include "test/support/tally.h"
@@ -36,7 +36,7 @@ mixed_is_released(const struct totem *totem)
 static _Noreturn void
 release_refuse(const char *path, const char *reason)
 {
-	(void) fprintf(stderr, "vc: cannot use %s: %s\n", path, reason);
+	(void) fprintf(stderr, "Cannot use %s: %s\n", path, reason);
 	exit(2);
 }
 
@@ -62,9 +62,9 @@ release_load(void)
 static bool
 starts_released(const struct host *host)
 {
-	const uint64_t node = trace_mix(trace_mix(30, host->sim->options.seed), host->index);
+	struct prng prng = { host->sim->options.seed << 24 ^ host->generation << 8 ^ host->index };
 
-	return mixed_directory() != NULL && trace_mix(node, host->generation) % 2 == 0;
+	return mixed_directory() != NULL && prng_below(&prng, 2) == 0;
 }
 
 void

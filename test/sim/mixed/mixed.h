@@ -9,6 +9,6 @@
 
 const char *mixed_directory(void);	/* NULL: all daemons have the present code */
 bool mixed_is_released(const struct totem *totem);
-/* Counts a ring that has synchronised, if it has members of both versions. */
+/* Counts the ring of that host, if it has members of both versions. */
 void mixed_ring_note(struct sim *sim, const struct host *host);
 #endif
