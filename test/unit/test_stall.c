@@ -167,7 +167,7 @@ degraded_is_excluded(void)
 
 	nodebits_remove(&t->ours->set, DEGRADED);
 	t->ours->member_count--;
-	t->watch[DEGRADED].probation.has_failed = true;
+	t->watch[DEGRADED].rejoin.probation.has_failed = true;
 	return t;
 }
 
@@ -255,7 +255,7 @@ END_TEST
 START_TEST(reload_waits_two_seconds_for_a_merge)
 {
 	struct totem *t = degraded_is_excluded();
-	struct probation *p = &t->watch[DEGRADED].probation;
+	struct probation *p = &t->watch[DEGRADED].rejoin.probation;
 
 	t->quorum = TOTEM_QUORATE;
 	totem_probation_allow(t, true);

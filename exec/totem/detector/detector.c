@@ -492,11 +492,9 @@ detector_on_restart(struct totem *t, uint32_t slot)
 {
 	struct watch *watch = &t->watch[slot];
 
-	watch->quarantine_until_ns = watch->quarantine_ns = watch->retry_ns = 0;
-	watch->quarantine_kind = QUARANTINE_STALL;
+	watch->rejoin = (struct rejoin) { .retry_ns = 0 };
 	watch->receipt = (struct receipt) { .counter = 0 };
 	missing_forget(t, slot);
-	watch->probation = (struct probation) { .has_failed = false };
 	watch->withheld.lease_ns = 0;
 	watch->has_probed = false;
 	watch->refusal.recorded = 0;

@@ -81,9 +81,8 @@ enum totem_rule
 outsider_rule(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const struct watch *watch = &t->watch[slot];
 	const bool is_apart = quarantine_runs(t, slot)
-	    && watch->quarantine_kind == QUARANTINE_STALL;
+	    && t->watch[slot].rejoin.quarantine.kind == QUARANTINE_STALL;
 	const bool is_blamed = cause_is_blame(peer->given_up);
 	bool is_late, is_dispensable;
 
@@ -104,6 +103,16 @@ outsider_rule(const struct totem *t, uint32_t slot)
 	return is_apart ? TOTEM_RULE_STALL_QUARANTINE : TOTEM_RULE_BAD_ANSWERS;
 }
 
+uint64_t
+outsider_rejoin_ns(const struct totem *t, uint32_t slot, enum totem_rule rule)
+{
+	const struct rejoin *rejoin = &t->watch[slot].rejoin;
+
+	if (rule == TOTEM_RULE_PROBATION)
+		return probation_end_ns(t, slot);
+	return ns_later(rejoin->quarantine.until_ns, rejoin->retry_ns);
+}
+
 bool
 peer_is_ignored(const struct totem *t, uint32_t slot)
 {
@@ -115,13 +124,12 @@ void
 outsider_on_answer(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
-	struct watch *watch = &t->watch[slot];
 	const bool may_end = cause_is_blame(peer->given_up)
-	    && watch->quarantine_ns == QUARANTINE_NS;
+	    && t->watch[slot].rejoin.quarantine.length_ns == QUARANTINE_NS;
 
 	cs_assert(!nodebits_has(&t->ours->set, slot));
 	if (may_end && answer_was_prompt(&peer->paths.answers))
-		watch->quarantine_until_ns = ns_sooner(watch->quarantine_until_ns, t->now_ns);
+		quarantine_end(t, slot);
 	probation_on_answer(t, slot);
 }
 

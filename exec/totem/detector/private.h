@@ -32,6 +32,20 @@ enum quarantine_kind {
 	QUARANTINE_MISSING	/* for missing frames or a late disk (M5) */
 };
 
+struct quarantine {
+	enum quarantine_kind kind;
+	uint64_t until_ns;
+	uint64_t length_ns;	/* of the last one; 0: there was none */
+};
+
+/* When a node that has harmed the ring may rejoin.  The three waits run independently, and
+ * outsider_rule() decides whether one of them keeps the node out.  A new daemon has none. */
+struct rejoin {
+	uint64_t retry_ns;	/* Until then it stays out, even if quorum needs it. */
+	struct quarantine quarantine;
+	struct probation probation;
+};
+
 struct missing {		/* the evidence that one node blocks the ring (missing.c) */
 	enum missing_kind kind;
 	uint32_t observer_id;	/* the node from which the latest evidence comes */
@@ -79,13 +93,8 @@ struct watch {			/* of one peer, in the same slot as its struct peer */
 	uint64_t cleared_ns;	/* when it was first heard, a verdict ended, or we resumed */
 	uint32_t probes_sent;	/* since it is suspected */
 	bool has_probed;	/* or answered a probe, so it gets no heartbeats */
-	/* the node delayed the ring, so we ignore it until this time */
-	uint64_t quarantine_until_ns;
-	enum quarantine_kind quarantine_kind;
-	uint64_t retry_ns;	/* A newcomer that blocked the ring is ignored until then. */
 	uint64_t blamed_ns;	/* the last verdict for a stall */
-	uint64_t quarantine_ns;		/* length of the last such period; 0: there was none */
-	struct probation probation;
+	struct rejoin rejoin;
 	struct missing missing;
 	struct receipt receipt;
 	struct totem_reason exclusion;	/* since the last ring was installed */
@@ -158,6 +167,7 @@ void verdicts_adopt(struct totem *t, uint32_t from);	/* in GATHER, from that pee
 #define QUARANTINE_NS	(5 * SEC_NS)	/* the first one */
 /* Returns the length of the quarantine. */
 uint64_t quarantine_begin(struct totem *t, uint32_t slot, enum quarantine_kind kind);
+void quarantine_end(struct totem *t, uint32_t slot);	/* The next one is still doubled. */
 bool quarantine_runs(const struct totem *t, uint32_t slot);
 bool quarantine_was_recent(const struct totem *t, uint32_t slot);
 bool quarantine_is_affordable(const struct totem *t, uint32_t slot);
@@ -166,6 +176,8 @@ bool quarantine_keeps_out(const struct totem *t, uint32_t slot);
 
 /* outsider.c */
 enum totem_rule outsider_rule(const struct totem *t, uint32_t slot);	/* why it is ignored */
+/* Returns when the wait of that rule ends; NEVER while a probation is in a gap. */
+uint64_t outsider_rejoin_ns(const struct totem *t, uint32_t slot, enum totem_rule rule);
 void outsider_on_answer(struct totem *t, uint32_t slot);
 
 /* probation.c */

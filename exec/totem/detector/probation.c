@@ -35,7 +35,7 @@ loss_note(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
 	struct watch *watch = &t->watch[slot];
-	struct probation *p = &watch->probation;
+	struct probation *p = &watch->rejoin.probation;
 	const bool is_silent = peer->left_how == TOTEM_CAUSE_SILENT;
 	const bool has_failed = is_silent || cause_is_blame(peer->left_how)
 	    || watch->standing == STANDING_SICK;
@@ -56,17 +56,17 @@ probation_on_install(struct totem *t)
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		struct peer *peer = &t->peer[slot];
-		struct watch *watch = &t->watch[slot];
-		const bool merge_has_failed = watch->standing == STANDING_SICK;
+		struct probation *p = &t->watch[slot].rejoin.probation;
+		const bool merge_has_failed = t->watch[slot].standing == STANDING_SICK;
 
 		if (nodebits_has(&t->ours->set, slot))
-			watch->probation.length_ns = 0;
+			p->length_ns = 0;
 		else if (peer->ended || !could_go_on)
-			watch->probation = (struct probation) { .has_failed = false };
+			*p = (struct probation) { .has_failed = false };
 		else if (nodebits_has(&old->set, slot))
 			loss_note(t, slot);
-		else if (merge_has_failed && !watch->probation.has_failed)
-			watch->probation = (struct probation) { .has_failed = true };
+		else if (merge_has_failed && !p->has_failed)
+			*p = (struct probation) { .has_failed = true };
 	}
 }
 
@@ -86,7 +86,7 @@ has_just_returned(const struct probation *p)
 bool
 probation_needs_probes(const struct totem *t, uint32_t slot)
 {
-	const struct probation *p = &t->watch[slot].probation;
+	const struct probation *p = &t->watch[slot].rejoin.probation;
 
 	return p->length_ns != 0 || has_just_returned(p);
 }
@@ -94,7 +94,7 @@ probation_needs_probes(const struct totem *t, uint32_t slot)
 void
 probation_on_answer(struct totem *t, uint32_t slot)
 {
-	struct probation *p = &t->watch[slot].probation;
+	struct probation *p = &t->watch[slot].rejoin.probation;
 	const struct answers *answers = &t->peer[slot].paths.answers;
 	const bool follows_gap = is_in_gap(t, p);
 
@@ -116,7 +116,7 @@ probation_on_answer(struct totem *t, uint32_t slot)
 void
 probation_on_pause(struct totem *t, uint32_t slot)
 {
-	struct probation *p = &t->watch[slot].probation;
+	struct probation *p = &t->watch[slot].rejoin.probation;
 
 	if (p->answered_ns != 0 && !peer_is_member(t, slot))
 		p->answered_ns = t->now_ns;
@@ -126,7 +126,7 @@ probation_on_pause(struct totem *t, uint32_t slot)
 bool
 probation_runs(const struct totem *t, uint32_t slot)
 {
-	const struct probation *p = &t->watch[slot].probation;
+	const struct probation *p = &t->watch[slot].rejoin.probation;
 
 	if (p->length_ns == 0)
 		return has_just_returned(p) && is_in_gap(t, p);
@@ -136,7 +136,7 @@ probation_runs(const struct totem *t, uint32_t slot)
 uint64_t
 probation_end_ns(const struct totem *t, uint32_t slot)
 {
-	const struct probation *p = &t->watch[slot].probation;
+	const struct probation *p = &t->watch[slot].rejoin.probation;
 
 	return is_in_gap(t, p) ? NEVER : p->stable_ns + p->length_ns;
 }
@@ -147,10 +147,9 @@ static bool
 may_be_quorate(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const struct watch *watch = &t->watch[slot];
+	const struct probation *p = &t->watch[slot].rejoin.probation;
 	const bool has_own_ring = !nodebits_has(&peer->row.ring_members, SELF);
-	const bool is_settled = !is_in_gap(t, &watch->probation)
-	    && watch->probation.answered_ns >= watch->probation.stable_ns + OUTSIDE_NS;
+	const bool is_settled = !is_in_gap(t, p) && p->answered_ns >= p->stable_ns + OUTSIDE_NS;
 
 	return has_own_ring && is_settled && peer->weight >= WEIGHT_QUORATE;
 }
@@ -210,7 +209,7 @@ totem_probation_end(struct totem *t, uint64_t now_ns)
 	bool is_awaited = false;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		struct probation *p = &t->watch[slot].probation;
+		struct probation *p = &t->watch[slot].rejoin.probation;
 
 		if (probation_keeps_out(t, slot) && !is_in_gap(t, p)) {
 			p->length_ns = 0;

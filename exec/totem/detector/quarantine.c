@@ -12,38 +12,43 @@
 bool
 quarantine_runs(const struct totem *t, uint32_t slot)
 {
-	return t->now_ns < t->watch[slot].quarantine_until_ns;
+	return t->now_ns < t->watch[slot].rejoin.quarantine.until_ns;
 }
 
 bool
 quarantine_was_recent(const struct totem *t, uint32_t slot)
 {
-	const struct watch *watch = &t->watch[slot];
+	const struct quarantine *q = &t->watch[slot].rejoin.quarantine;
 
-	return watch->quarantine_ns != 0
-	    && t->now_ns <= watch->quarantine_until_ns + QUARANTINE_FORGET_NS;
+	return q->length_ns != 0 && t->now_ns <= q->until_ns + QUARANTINE_FORGET_NS;
 }
 
 uint64_t
 quarantine_begin(struct totem *t, uint32_t slot, enum quarantine_kind kind)
 {
-	struct watch *watch = &t->watch[slot];
+	struct quarantine *q = &t->watch[slot].rejoin.quarantine;
 
-	watch->quarantine_ns = quarantine_was_recent(t, slot)
-	    ? ns_sooner(2 * watch->quarantine_ns, QUARANTINE_MAX_NS) : QUARANTINE_NS;
-	watch->quarantine_until_ns = t->now_ns + watch->quarantine_ns;
-	watch->quarantine_kind = kind;
-	return watch->quarantine_ns;
+	q->length_ns = quarantine_was_recent(t, slot)
+	    ? ns_sooner(2 * q->length_ns, QUARANTINE_MAX_NS) : QUARANTINE_NS;
+	q->until_ns = t->now_ns + q->length_ns;
+	q->kind = kind;
+	return q->length_ns;
+}
+
+void
+quarantine_end(struct totem *t, uint32_t slot)
+{
+	struct quarantine *q = &t->watch[slot].rejoin.quarantine;
+
+	q->until_ns = ns_sooner(q->until_ns, t->now_ns);
 }
 
 /* The node has returned early because quorum needed it, and stays when it is no longer needed. */
 void
 quarantine_on_return(struct totem *t, uint32_t slot)
 {
-	struct watch *watch = &t->watch[slot];
-
-	if (watch->quarantine_kind == QUARANTINE_MISSING)
-		watch->quarantine_until_ns = ns_sooner(watch->quarantine_until_ns, t->now_ns);
+	if (t->watch[slot].rejoin.quarantine.kind == QUARANTINE_MISSING)
+		quarantine_end(t, slot);
 }
 
 /* M5.  Whether quorum can do without the node.  That is always so if its present daemon has never
@@ -62,7 +67,7 @@ quarantine_demands_test(const struct totem *t, uint32_t slot)
 {
 	if (nodebits_has(&t->ours->set, slot) || !quarantine_was_recent(t, slot))
 		return false;
-	return t->watch[slot].quarantine_kind == QUARANTINE_MISSING
+	return t->watch[slot].rejoin.quarantine.kind == QUARANTINE_MISSING
 	    && quarantine_is_affordable(t, slot);
 }
 
@@ -92,11 +97,11 @@ awaits_next_ring(const struct totem *t, uint32_t slot)
 bool
 quarantine_keeps_out(const struct totem *t, uint32_t slot)
 {
-	const struct watch *watch = &t->watch[slot];
+	const struct rejoin *rejoin = &t->watch[slot].rejoin;
 
-	if (t->now_ns < watch->retry_ns)
+	if (t->now_ns < rejoin->retry_ns)
 		return true;
-	if (watch->quarantine_kind != QUARANTINE_MISSING)
+	if (rejoin->quarantine.kind != QUARANTINE_MISSING)
 		return false;
 	if (!quarantine_runs(t, slot) && !awaits_next_ring(t, slot))
 		return false;

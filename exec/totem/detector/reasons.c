@@ -86,20 +86,17 @@ unheard_find(const struct totem *t, uint32_t slot)
 static struct totem_reason
 refusal_find(const struct totem *t, uint32_t slot)
 {
-	const struct watch *watch = &t->watch[slot];
 	const enum totem_rule ignored = outsider_rule(t, slot);
+	const uint64_t rejoin_ns = outsider_rejoin_ns(t, slot, ignored);
 	const struct totem_reason outdated = outdated_reason(t, slot);
 
 	if (outdated.rule != TOTEM_RULE_NONE)
 		return outdated;
 	/* The time of a probation runs only while the node hears our probes. */
-	if (ignored == TOTEM_RULE_PROBATION && probation_end_ns(t, slot) == NEVER)
+	if (rejoin_ns == NEVER)
 		return (struct totem_reason) { .rule = TOTEM_RULE_UNHEARD };
-	if (ignored == TOTEM_RULE_PROBATION)
-		return refusal_until(t, ignored, probation_end_ns(t, slot));
 	if (ignored != TOTEM_RULE_NONE)
-		return refusal_until(t, ignored,
-		    ns_later(watch->quarantine_until_ns, watch->retry_ns));
+		return refusal_until(t, ignored, rejoin_ns);
 	if (distance_too_far(t, slot))
 		return (struct totem_reason) { .rule = TOTEM_RULE_LATENCY };
 	if (t->peer[slot].row.ring_unknown)

@@ -101,8 +101,8 @@ peer_accuser_id(const struct totem *t, uint32_t slot)
 	const struct watch *watch = &t->watch[slot];
 	const struct answers *answers = &peer->paths.answers;
 	const bool is_marked = watch->standing != STANDING_GOOD || answers->steady_ns > QUICK_NS;
-	const bool has_served = watch->quarantine_until_ns > t->stall.since_ns
-	    && watch->quarantine_until_ns <= t->now_ns;
+	const uint64_t served_ns = watch->rejoin.quarantine.until_ns;
+	const bool has_served = served_ns > t->stall.since_ns && served_ns <= t->now_ns;
 
 	if (t->state != TOTEM_GATHER || !(is_marked || answers_are_scarce(answers)))
 		return 0;

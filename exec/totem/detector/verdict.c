@@ -27,16 +27,16 @@ notice_of(const struct totem *t, uint32_t slot, enum totem_cause cause)
 static uint64_t
 keep_out(struct totem *t, uint32_t slot)
 {
-	struct watch *watch = &t->watch[slot];
+	struct rejoin *rejoin = &t->watch[slot].rejoin;
 
 	if (!quarantine_is_affordable(t, slot)) {
-		watch->retry_ns = t->now_ns + RETRY_NS;
+		rejoin->retry_ns = t->now_ns + RETRY_NS;
 		return RETRY_NS;
 	}
 	if (!quarantine_runs(t, slot))
 		return quarantine_begin(t, slot, QUARANTINE_MISSING);
-	watch->quarantine_kind = QUARANTINE_MISSING;
-	return watch->quarantine_until_ns - t->now_ns;
+	rejoin->quarantine.kind = QUARANTINE_MISSING;
+	return rejoin->quarantine.until_ns - t->now_ns;
 }
 
 static void
@@ -62,7 +62,7 @@ stall_penalise(struct totem *t, uint32_t slot, bool is_lossy)
 	if (!quarantine_runs(t, slot))
 		totem_notify(t, is_lossy ? TOTEM_NOTICE_LOSSY : TOTEM_NOTICE_HELD_UP,
 		    t->peer[slot].node_id, quarantine_begin(t, slot, QUARANTINE_STALL));
-	t->watch[slot].quarantine_kind = QUARANTINE_STALL;
+	t->watch[slot].rejoin.quarantine.kind = QUARANTINE_STALL;
 	t->watch[slot].blamed_ns = t->now_ns;
 	if (is_lossy)
 		answers_distrust(&t->peer[slot].paths.answers);
@@ -183,5 +183,5 @@ verdicts_respect(struct totem *t, uint32_t from)
 		return;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (peer_was_heard(t, slot) && nodebits_has(&excluded, slot))
-			t->watch[slot].retry_ns = t->now_ns + RETRY_NS;
+			t->watch[slot].rejoin.retry_ns = t->now_ns + RETRY_NS;
 }
