@@ -13,7 +13,7 @@
 #define QUICK_NS	(400 * MS_NS)	/* a quick rotation */
 #define FELT_NS		(900 * MS_NS)	/* Shorter stalls do not count. */
 
-enum missing_kind {		/* Receipts carry these numbers. */
+enum missing_kind : uint8_t {	/* Receipts carry these numbers. */
 	MISSING_DATA,
 	MISSING_TOKEN,
 	MISSING_COMMIT,
