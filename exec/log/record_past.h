@@ -24,8 +24,8 @@ struct record_past {
 #define RECORD_RECENT_NS	UINT64_C(60000000000)
 
 /* False: this is no record that this machine has written. */
-bool record_head_read(int fd, struct cs_record_head *ret_head);
-bool record_past_read(int fd, struct record_past *ret_past);
+[[nodiscard]] bool record_head_read(int fd, struct cs_record_head *ret_head);
+[[nodiscard]] bool record_past_read(int fd, struct record_past *ret_past);
 /* Appends sentences.  `booted`: the record in memory was lost. */
 void record_past_tell(const struct record_past *past, bool booted, struct text *text);
 /* Appends the name of an enum pause_cause. */

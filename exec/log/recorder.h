@@ -87,7 +87,7 @@ recorder_idle(void)
 
 /* recorder_keep.c: copies such a file, also while it is written.  It may wait for the disk.  0 or
  * -errno. */
-int recorder_copy(const char *from_path, const char *to_path);
+[[nodiscard]] int recorder_copy(const char *from_path, const char *to_path);
 /* Removes such a file, also when it is elsewhere and has a link here. */
 void recorder_remove(const char *path);
 

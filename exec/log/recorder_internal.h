@@ -25,11 +25,11 @@ void lives_set_aside(const struct recorder_config *config);
 /* Logs how the last run ended, and returns the wall clock of its start, or 0. */
 uint64_t lives_tell(const struct recorder_config *config);
 /* Frees the number 0.  0 or -errno. */
-int lives_advance(const struct recorder_config *config);
+[[nodiscard]] int lives_advance(const struct recorder_config *config);
 /* Moves the records that were set aside to the state directory. */
 void lives_store(const struct recorder_config *config);
 /* Makes the names in the state directory durable.  0 or -errno. */
-int lives_sync(const struct recorder_config *config);
+[[nodiscard]] int lives_sync(const struct recorder_config *config);
 
 /* recorder_notes.c: notes that this run has crashed at that time.  It takes no lock. */
 void note_write(const struct recorder_config *config, const struct cs_record_head *head,
@@ -38,10 +38,10 @@ void note_write(const struct recorder_config *config, const struct cs_record_hea
 void notes_update(const struct recorder_config *config, unsigned int first);
 
 /* recorder_history.c: brings the history on disk up to date.  0 or -errno. */
-int history_sync(const struct recorder_config *config);
+[[nodiscard]] int history_sync(const struct recorder_config *config);
 /* Copies the newest records of each ring of an earlier run.  0, -EALREADY if the copy would be no
  * smaller, or -errno. */
-int history_extract(int from, int to);
+[[nodiscard]] int history_extract(int from, int to);
 /* The number of the last record of a ring that has reached the number `known`. */
 uint64_t history_last(const struct cs_record *record, uint32_t count, uint64_t known);
 #endif

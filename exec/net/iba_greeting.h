@@ -45,5 +45,6 @@ void iba_greeting_encode(const struct iba_greeting *greeting, uint8_t data[IBA_G
 /* False: this is no greeting but a frame of the ring. */
 bool iba_greeting_is(const uint8_t *data, size_t len);
 /* False: the greeting is damaged, or of another version. */
-bool iba_greeting_decode(const uint8_t *data, size_t len, struct iba_greeting *ret_greeting);
+[[nodiscard]] bool iba_greeting_decode(const uint8_t *data, size_t len,
+    struct iba_greeting *ret_greeting);
 #endif

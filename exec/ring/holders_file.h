@@ -14,7 +14,7 @@ struct holders_file {
 };
 
 /* False: there is no list that can be trusted, so any node may be a holder. */
-bool holders_file_read(const char *dir, struct holders_file *ret_file);
+[[nodiscard]] bool holders_file_read(const char *dir, struct holders_file *ret_file);
 /* A file that cannot be replaced is removed.  0, or -errno: the old list may still be there. */
-int holders_file_write(const char *dir, const struct holders_file *file);
+[[nodiscard]] int holders_file_write(const char *dir, const struct holders_file *file);
 #endif

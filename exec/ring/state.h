@@ -30,7 +30,7 @@ struct state_found {
 /* Encode the file's content. */
 void state_encode(uint64_t ring_seq, uint8_t data[STATE_FILE_BYTES]);
 /* 0, or -EBADMSG. */
-int state_decode(const uint8_t *data, size_t len, uint64_t *ret_ring_seq);
+[[nodiscard]] int state_decode(const uint8_t *data, size_t len, uint64_t *ret_ring_seq);
 /* The number from which to continue according to the clock.  It is above all numbers that were
  * counted from an earlier time. */
 uint64_t state_floor_of_clock(time_t now);
@@ -38,5 +38,5 @@ uint64_t state_floor_of_clock(time_t now);
 /* Read the files and check whether the directory is writable. */
 void state_find(const char *dir, time_t now, struct state_found *found);
 /* Replace the file, as state_file_write() does.  0 or -errno. */
-int state_write(const char *dir, uint64_t ring_seq, bool durable);
+[[nodiscard]] int state_write(const char *dir, uint64_t ring_seq, bool durable);
 #endif

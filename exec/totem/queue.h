@@ -32,8 +32,8 @@ bool queue_empty(const struct queue *queue);
 size_t queue_room(const struct queue *queue);		/* longest message that fits now */
 /* The message consists of the parts in their order, so that a caller need not copy a header and its
  * data together. */
-bool queue_put(struct queue *queue, bool safe, uint64_t number, const struct totem_part *parts,
-    size_t count);
+[[nodiscard]] bool queue_put(struct queue *queue, bool safe, uint64_t number,
+    const struct totem_part *parts, size_t count);
 /* Returns the record of the first message, which says how much of it was taken.  The queue must not
  * be empty. */
 struct queue_head queue_peek(const struct queue *queue);

@@ -94,7 +94,7 @@ enum grade peer_grade(const struct totem *t, uint32_t slot);
 /* Whether the peer is silent, and had already been so for `for_ns` at that time. */
 bool peer_was_silent_at(const struct totem *t, uint32_t slot, uint64_t at_ns, uint64_t for_ns);
 bool peer_is_sound(const struct totem *t, uint32_t slot);
-bool could_have_quorum(const struct totem *t, struct side side);
+[[nodiscard]] bool could_have_quorum(const struct totem *t, struct side side);
 uint64_t peers_votes(const struct totem *t, struct nodebits set);
 
 /* stall.c */

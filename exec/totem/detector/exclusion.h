@@ -102,7 +102,7 @@ cause_is_missing(enum totem_cause cause)
 	return cause == TOTEM_CAUSE_FAILED_TO_RECEIVE || cause == TOTEM_CAUSE_COMMIT_FAILED;
 }
 
-struct exclusion exclusion_decide(const struct evidence *evidence);
+[[nodiscard]] struct exclusion exclusion_decide(const struct evidence *evidence);
 /* Describes the verdict that another node has given with this cause. */
-struct exclusion exclusion_adopt(uint32_t observer_id, enum totem_cause cause);
+[[nodiscard]] struct exclusion exclusion_adopt(uint32_t observer_id, enum totem_cause cause);
 #endif

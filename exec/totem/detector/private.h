@@ -120,7 +120,7 @@ uint32_t peer_accuser_id(const struct totem *t, uint32_t slot);	/* 0: there is n
 bool peer_is_accused(const struct totem *t, uint32_t slot);
 /* Finds the latest `side.since_ns` for which may_act() holds. */
 struct quorum_evidence side_evidence(const struct totem *t, struct side side);
-bool may_act(const struct totem *t, struct side side);	/* against `side.without` */
+[[nodiscard]] bool may_act(const struct totem *t, struct side side);	/* against `side.without` */
 
 /* stall.c */
 void standing_set(struct totem *t, uint32_t slot, enum standing standing,
@@ -150,8 +150,8 @@ uint64_t missing_deadline_ns(const struct totem *t, uint32_t slot);
 bool missing_may_keep_out(const struct totem *t, uint32_t slot);
 /* Returns a node outside the ring that could help to decide a fault; or NO_SLOT. */
 uint32_t missing_helper(const struct totem *t);
-bool missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns);
-struct exclusion missing_judge(const struct totem *t, uint32_t slot);
+[[nodiscard]] bool missing_may_exclude(const struct totem *t, uint32_t slot, uint64_t answered_ns);
+[[nodiscard]] struct exclusion missing_judge(const struct totem *t, uint32_t slot);
 /* Returns the part of that length which we may promise now. */
 uint64_t missing_promise_ns(const struct totem *t, uint32_t slot, uint64_t length);
 
@@ -175,7 +175,8 @@ bool quarantine_is_affordable(const struct totem *t, uint32_t slot);
 bool quarantine_keeps_out(const struct totem *t, uint32_t slot);
 
 /* outsider.c */
-enum totem_rule outsider_rule(const struct totem *t, uint32_t slot);	/* why it is ignored */
+/* why it is ignored */
+[[nodiscard]] enum totem_rule outsider_rule(const struct totem *t, uint32_t slot);
 /* Returns when the wait of that rule ends; NEVER while a probation is in a gap. */
 uint64_t outsider_rejoin_ns(const struct totem *t, uint32_t slot, enum totem_rule rule);
 void outsider_on_answer(struct totem *t, uint32_t slot);
