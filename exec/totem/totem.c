@@ -5,6 +5,7 @@
  * the file that handles it, and then checks the invariants.
  */
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "exec/totem/internal.h"
@@ -266,12 +267,11 @@ totem_submit_parts(struct totem *t, uint64_t now_ns, enum totem_queue queue,
 	struct queue *to = &t->queue[queue == TOTEM_QUEUE_SYNC ? CLASS_SYNC : CLASS_APP];
 	size_t len = 0;
 
-	for (size_t i = 0; i < count && len <= TOTEM_MESSAGE_BYTES_MAX; i++)
-		len += parts[i].len;
 	if (t->state == TOTEM_IDLE)
 		return -ESHUTDOWN;
-	if (len > TOTEM_MESSAGE_BYTES_MAX)
-		return -EMSGSIZE;
+	for (size_t i = 0; i < count; i++)
+		if (ckd_add(&len, len, parts[i].len) || len > TOTEM_MESSAGE_BYTES_MAX)
+			return -EMSGSIZE;
 	if (queue == TOTEM_QUEUE_APP && !t->app_open)
 		return -EAGAIN;
 	if (!queue_put(to, guarantee == TOTEM_SAFE, t->submit_number + 1, parts, count))

@@ -433,6 +433,8 @@ START_TEST(submit_returns_errors)
 
 	pair_setup(0);
 	ck_assert_int_eq(SUBMIT(pair[0], TOTEM_AGREED, message, sizeof message), -EMSGSIZE);
+	ck_assert_int_eq(totem_submit_parts(pair[0], clock_ns, TOTEM_QUEUE_APP, TOTEM_AGREED,
+	    (struct totem_part[]) { { message, 2 }, { message, SIZE_MAX } }, 2, NULL), -EMSGSIZE);
 	while (SUBMIT(pair[0], TOTEM_AGREED, message, sizeof message - 1) == 0)
 		ck_assert_uint_lt(++taken, 100);
 	ck_assert_uint_ge(taken, 2);
