@@ -198,7 +198,7 @@ struct sim_result {
 struct frame {
 	uint32_t users;
 	uint32_t len;
-	uint8_t data[];
+	uint8_t data[] __attribute__((counted_by(len)));
 };
 
 struct received {
