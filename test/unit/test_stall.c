@@ -407,6 +407,33 @@ START_TEST(accusation_of_later_ring_is_not_adopted)
 }
 END_TEST
 
+/* The newcomer answers no probe, perhaps because this node cannot send.  It may then be waiting in
+ * COMMIT, where it sends probes but no JOINs. */
+START_TEST(mute_representative_counts_only_joins)
+{
+	struct totem *t = stalled_for(2 * SEC_NS, STANDING_GOOD);
+	struct peer *peer = &t->peer[DEGRADED];
+
+	t->state = TOTEM_COMMIT;
+	t->forming = &t->ring[1];
+	t->forming->set = t->ours->set;
+	nodebits_remove(&t->ours->set, DEGRADED);
+	nodebits_add(&t->commit.waiting, DEGRADED);
+	nodebits_add(&peer->row.hears, SELF);
+	t->gather.abandoned = 1;
+	peer->paths.answers.sound_ns = 0;
+	peer->heard_ns = t->now_ns;
+	peer->row.received_ns = t->now_ns - 9 * t->timing.join_ns;
+	ck_assert(peer_mutual(t, DEGRADED));
+	unanswered_look(t);
+	ck_assert_uint_eq(peer->unanswered_ns, 0);
+	t->now_ns += MS_NS;
+	peer->row.received_ns = t->now_ns;
+	unanswered_look(t);
+	ck_assert_uint_eq(peer->unanswered_ns, MS_NS);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -438,6 +465,7 @@ main(void)
 	tcase_add_test(tc, past_outage_is_no_heavy_loss);
 	tcase_add_test(tc, old_frames_outlast_the_first_echo);
 	tcase_add_test(tc, accusation_of_later_ring_is_not_adopted);
+	tcase_add_test(tc, mute_representative_counts_only_joins);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
