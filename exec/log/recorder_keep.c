@@ -4,8 +4,7 @@
  * Keeps the files of earlier lives.  The start renames the last one within the run directory, which
  * takes no time.  A thread then copies it to the state directory, whose disk may be slow or hang.
  *
- * The number 0 there belongs to the present run.  Version 0.2.0 and earlier replace that file
- * whenever they store a record, so it is the newest one even after a downgrade.
+ * The number 0 there belongs to the present run.
  */
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Version f4ec21d5 has a mark of the same name, which it overwrites at its start, so it leaves no
+ * Version 0.2.0 has a mark of the same name, which it overwrites at its start, so it leaves no
  * outdated list behind.  Both versions write NONE for an empty list, and neither trusts anything
  * else that the other has written.
  */

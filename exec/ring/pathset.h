@@ -4,8 +4,7 @@
  * The paths to one peer on one link, and which of them is in use.  Pure.
  *
  * Usually there is one path.  There are more when names have several addresses, and around a reload
- * that moves a node.  The rules need nothing from the peer but its ordinary frames, so they also
- * work with earlier versions.
+ * that moves a node.  The rules need nothing from the peer but its ordinary frames.
  *
  *   S1  This node listens on all paths, and sends on the one in use.
  *   S2  While the peer is not reached, or only on an old path, the other paths get copies of

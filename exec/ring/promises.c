@@ -29,8 +29,8 @@
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"
-#define SINCE_EVER	2u		/* Version f4ec21d5 writes 1 for "since the boot". */
-#define FIRST_BYTES	offsetof(struct promises_file, id)	/* that f4ec21d5 knows */
+#define SINCE_EVER	2u		/* Version 0.2.0 writes 1 for "since the boot". */
+#define FIRST_BYTES	offsetof(struct promises_file, id)	/* that 0.2.0 knows */
 
 /* The steady clock belongs to one process, so the file has the times of the kernel's clocks. */
 struct promises_file {

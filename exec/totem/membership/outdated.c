@@ -165,8 +165,8 @@ blocks_majority(const struct totem *t, const struct peer *peer)
 	return has_older_list(t, peer) && most_are_current(t);
 }
 
-/* Our ring may have grown since the sender weighed it.  The release f4ec21d5 also refuses former
- * members, which must still be able to form a majority without it. */
+/* Our ring may have grown since the sender weighed it.  The former members of an inquorate sender
+ * must still be able to form a majority without it. */
 static bool
 obeys(const struct totem *t, const struct peer *peer)
 {
