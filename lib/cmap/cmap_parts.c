@@ -199,7 +199,7 @@ cmap_track_delete(cmap_handle_t handle, cmap_track_handle_t track_handle)
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	struct cmap_track *track;
-	alignas(8) uint64_t id;
+	uint64_t id;
 	cs_error_t error;
 
 	if (cmap == NULL)

@@ -32,7 +32,7 @@ struct cmap_track {
 	struct cmap_part part;
 	cmap_notify_fn_t notify_fn;
 	void *user_data;
-	alignas(8) uint64_t id;			/* the id in the daemon */
+	alignas(8) uint64_t id;		/* the id in the daemon */
 	uint32_t events;
 	char key[];
 };
