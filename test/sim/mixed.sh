@@ -11,6 +11,7 @@
 #	mixed.sh COMMAND...		runs the command with SIM_MIXED set
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
+cc=$("$top/test/support/compiler")
 commit=${RELEASE:-$("$top/test/support/releases" | tail -n 1)}
 release=${RELEASED:-test/cluster/released}/$commit
 export SIM_MIXED="$PWD/test/sim/released/$commit"
@@ -22,7 +23,7 @@ release_take()
 	mkdir -p "$SIM_MIXED"
 	find "$(realpath "$release/.libs")" -name '*.so' ! -name 'lib*' \
 	    -exec ln -sf -t "$SIM_MIXED" {} +
-	${CC:-cc} -shared -fPIC -Werror=incompatible-pointer-types -Wl,-z,defs -I"$release" \
+	$cc -shared -fPIC -Werror=incompatible-pointer-types -Wl,-z,defs -I"$release" \
 	    -I"$release/include" -I"$top" -o "$SIM_MIXED/core.$$" "$top/test/sim/mixed/table.c" \
 	    "-DRELEASE_$commit" "$release/.libs/libtotem.a" "$release/.libs/libbase.a"
 	mv "$SIM_MIXED/core.$$" "$SIM_MIXED/core"
