@@ -272,7 +272,7 @@ mutant 2 "an absent node loses its slot to a second replica" "nodes" election \
 mutant 34 "half of the nodes win a tie" "nodes" voters \
     'return 2 * nodes.count > voters->weighted_nodes;' 'return true;'
 REPLICA_KIND=1
-mutant 1 "a replica ignores one before 0.5.0" "older" round \
+mutant 3 "a replica ignores one before 0.5.0" "older" round \
     '(says.flags & HELLO_PROTOCOL) != HELLO_PROTOCOL' 'false'
 unset REPLICA_NODES
 REPLICA_LARGE=yes

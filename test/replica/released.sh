@@ -106,8 +106,8 @@ passes()		# NAME FIRST COUNT
 {
 	"$work/$1/run" "$2" "$3" > "$work/log" 2>&1
 	status=$?
-	[ $status = 0 ] || sed 's/^/# /' "$work/log"
-	[ $status = 0 ] && grep -q "^reached in *[1-9].* code of the last release" "$work/log"
+	[ "$status" = 0 ] || sed 's/^/# /' "$work/log"
+	[ "$status" = 0 ] && grep -q "^reached in *[1-9].* code of the last release" "$work/log"
 }
 
 headers_share && library_compile "$work/source" released && library_compile "$top" present &&
