@@ -343,10 +343,38 @@ older_closes(void)
 	}
 }
 
+/* Two first starts are interrupted, and replica 2 is an empty founder of both. */
+static void
+starts_cross(void)
+{
+	scene_begin("two interrupted first starts", "123");
+	meet("123", true);
+	nodes[3].misses = 0;
+	meet("023", true);
+	time_pass(300, true);
+	nodes[1].misses = nodes[2].misses = 0;
+	meet("0123", true);
+	time_pass(5 * LEASE_MS, true);
+}
+
+static void
+crossed_starts_are_restarted(void)
+{
+	starts_cross();
+	core_restart(&nodes[0].core);
+	check(acknowledges(0) && acknowledges(1), "the replicas work after a restart");
+}
+
+/* With the argument "known", only the case of test/KNOWN-FAILURES.md runs. */
 int
-main(void)
+main(int argc, char **argv)
 {
 	now_ns = SEC_NS;
+	if (argc > 1 && strcmp(argv[1], "known") == 0) {
+		starts_cross();
+		check(acknowledges(0), "they need no operator");
+		return failed;
+	}
 	first_snapshot_fails();
 	first_snapshot_works();
 	restart_snapshot_fails();
@@ -361,6 +389,7 @@ main(void)
 	older_answers_late();
 	older_answers_in_time();
 	older_closes();
+	crossed_starts_are_restarted();
 	printf("1..%d\n", count);
 	return failed;
 }
