@@ -55,7 +55,7 @@ commit_try(uint16_t count)
 static void
 voters_try(uint16_t count)
 {
-	struct vq_message sets = { .type = VQ_MESSAGE_SETS, .runs = true, .file.count = count };
+	struct vq_message sets = { .type = VQ_MESSAGE_SETS, .file.count = count };
 	struct vq_message got;
 	struct vq_voter voter = { .votes = 1 };
 	size_t len;

@@ -129,8 +129,8 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		buf_put_u32(&out, message->expected_votes);
 		buf_put_u32(&out, message->flags);
 		buf_put_u64(&out, message->config);
-		put_voters(&out, &message->record.current, message->runs);
-		put_voters(&out, &message->record.next, message->runs);
+		put_voters(&out, &message->record.current, /* runs= */ true);
+		put_voters(&out, &message->record.next, /* runs= */ true);
 		break;
 	case VQ_MESSAGE_CONFIRM:
 		buf_put_u64(&out, message->epoch);
@@ -147,13 +147,13 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		put_ring(&out, &message->ring);
 		buf_put_u32(&out, message->expected_votes);
 		buf_put_u8(&out, message->stale);
-		put_set(&out, &message->file, message->runs);
-		put_set(&out, &message->record.current, message->runs);
-		put_set(&out, &message->record.next, message->runs);
-		put_voters(&out, &message->ended, message->runs);
+		put_set(&out, &message->file, /* runs= */ true);
+		put_set(&out, &message->record.current, /* runs= */ true);
+		put_set(&out, &message->record.next, /* runs= */ true);
+		put_voters(&out, &message->ended, /* runs= */ true);
 		break;
 	case VQ_MESSAGE_PROPOSE_SET:
-		put_set(&out, &message->record.next, message->runs);
+		put_set(&out, &message->record.next, /* runs= */ false);
 		break;
 	case VQ_MESSAGE_RAISE:
 		buf_put_u32(&out, message->expected_votes);

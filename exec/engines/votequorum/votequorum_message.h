@@ -24,8 +24,9 @@
  *   heirs    u64 id of the witness, u64 number of its record, u32 heirs
  *   STAND    u8 10, ring, u32 flags, u64 file, heirs
  *
- * Among nodes with VQ_INFO_RUNS, the highest byte of the votes in INFO and SETS counts the next
- * voters that are left out, because they have the following ids and the same votes.
+ * In INFO and SETS, the highest byte of the votes counts the next voters that are left out, because
+ * they have the following ids and the same votes.  Without these runs, the bytes of a
+ * synchronisation would grow with the cube of the members.
  *
  * Each node sends INFO and then SETS while a new ring synchronises, and the others at any time
  * after.  A node that delays its INFO may send STATE with ring_seq 0 before.  Its flags have
@@ -78,7 +79,6 @@ struct vq_message {
 	uint64_t config;		/* INFO: of the sender's file; STAND: its `file` */
 	uint64_t epoch;			/* CONFIRM */
 	uint64_t ring_seq;		/* CONFIRM, STATE */
-	bool runs;			/* for the encoder: all members have VQ_INFO_RUNS */
 	bool stale;			/* SETS */
 	struct vq_record record;	/* INFO, SETS; PROPOSE_SET: only `next` */
 	struct vq_voters file, ended;	/* SETS */

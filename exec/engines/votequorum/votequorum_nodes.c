@@ -90,7 +90,6 @@ node_depart(struct vq *vq, struct vq_node *node)
 		vq_device_split(vq);
 	node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING : VOTEQUORUM_NODESTATE_DEAD;
 	node->leaving = node->was_heard = false;
-	node->flags &= ~VQ_INFO_RUNS;
 }
 
 void

@@ -42,17 +42,6 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 
 /* --- announcing --- */
 
-/* Without runs, the bytes of a synchronisation grow with the cube of the members. */
-static bool
-all_read_runs(const struct vq *vq)
-{
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].present && (vq->node[i].flags & VQ_INFO_RUNS) == 0)
-			return false;
-	}
-	return true;
-}
-
 /* A member that has paused returns with quorum, and would bring its raised votes back.  So it first
  * learns of the ring that has lowered them. */
 static int
@@ -63,7 +52,6 @@ info_send(struct vq *vq)
 		.expected_votes = vq->settings.file.expected_votes,
 		.flags = vq_own_flags(vq) | (vq->told.quorate ? VQ_INFO_SERVES : 0),
 		.config = vq->settings.file.config, .record = vq->ring.record,
-		.runs = all_read_runs(vq),
 	};
 	const struct vq_message lowered = { .type = VQ_MESSAGE_STATE, .flags = VQ_INFO_LOWERED,
 	    .ring_seq = vq->lowered_seq };
@@ -114,7 +102,6 @@ sets_send(const struct vq *vq)
 		.type = VQ_MESSAGE_SETS, .ring = vq->ring_id, .record = vq->ring.record,
 		.expected_votes = vq->own_raised, .file = vq->settings.file,
 		.stale = vq->stale_file == vq->settings.file.file, .ended = vq_nodes_ended(vq),
-		.runs = all_read_runs(vq),
 	};
 
 	return vq_send(vq, CS_AGREED, &message);
