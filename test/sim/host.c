@@ -71,6 +71,7 @@ host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 
 	/* A frame on a bridge is a copy, and perhaps that of another host. */
 	cs_assert(wire_open(output->data, output->len, true, &header) == TOTEM_ACCEPTED);
+	cs_assert(wire_level(&header) >= TOTEM_LEVEL_OLDEST);	/* also from a released core */
 	if (header.third == 0) {
 		sick_sent(sim, host, output->data, output->len);
 		flow_sent(sim, host, output->data, output->len);
