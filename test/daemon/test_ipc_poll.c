@@ -165,7 +165,7 @@ hand_accept(void *argument)
 
 	hand->fd = accept4(hand->listen_fd, NULL, NULL, SOCK_CLOEXEC);
 	if (recvmsg(hand->fd, &message, MSG_CMSG_CLOEXEC) != sizeof hello
-	    || recv(hand->fd, &ask, 1, 0) != 1)		/* a doorbell for the daemons of 0.1.0 */
+	    || recv(hand->fd, &ask, 1, 0) != 1)		/* IPC_ASK_MEMORY */
 		return NULL;
 	memcpy(&memory_fd, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof memory_fd);
 	hand->map = mmap(NULL, ipc_map_bytes(hello.to_daemon_bytes, hello.to_client_bytes),

@@ -118,7 +118,7 @@ struct cs_link_info {
 	bool tx_connected;		/* our packets arrive there; known of members only */
 	bool rx_connected;		/* its packets arrive here */
 	bool in_use;			/* messages for that node travel over it */
-	bool unused;			/* the version of that member has only link 0 */
+	bool unused;			/* always false; it keeps the layout */
 	uint32_t loss_permille;		/* of our packets; 0 unless the log has reported it */
 	uint32_t mtu;			/* largest packet that is known to pass; 0: not known */
 	uint64_t round_trip_ns;		/* 0: not known */
