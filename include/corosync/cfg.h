@@ -144,7 +144,7 @@ typedef struct {
 	uint8_t tx_connected;		/* our packets arrive there; known of members only */
 	uint8_t rx_connected;		/* its packets arrive here */
 	uint8_t in_use;			/* messages for the node travel over it */
-	uint8_t unused;			/* the version of that member has only link 0 */
+	uint8_t unused;			/* always 0 */
 	uint8_t reserved[6];		/* 0 */
 	char address[64];		/* numeric; "" when there is none */
 	char local_address[64];

@@ -369,7 +369,6 @@ corosync_cfg_links_get(corosync_cfg_handle_t cfg_handle, size_t max_links, size_
 			.tx_connected = (from->flags & CFG_WIRE_TX_CONNECTED) != 0,
 			.rx_connected = (from->flags & CFG_WIRE_RX_CONNECTED) != 0,
 			.in_use = (from->flags & CFG_WIRE_IN_USE) != 0,
-			.unused = (from->flags & CFG_WIRE_UNUSED) != 0,
 		};
 		memcpy(links[i].address, from->address, sizeof links[i].address);
 		memcpy(links[i].local_address, from->local_address, sizeof links[i].local_address);

@@ -64,9 +64,9 @@ host_node_link(const struct cs_host *host, size_t index, uint32_t link, struct c
 		return -ENODEV;
 	*info = (struct cs_link_info) { .node_id = node.node_id, .port = node.port,
 	    .enabled = !node.ignored && troubled != 4, .in_use = link == 0 && node.member,
-	    .unused = troubled == CFG_DAEMON_OUTSIDER, .loss_permille = troubled == 3 ? 105 : 0,
+	    .loss_permille = troubled == 3 ? 105 : 0,
 	    .mtu = node.mtu - link, .round_trip_ns = node.round_trip_ns };
-	if (node.link != CS_LINK_DOWN && troubled != 4 && !info->unused) {
+	if (node.link != CS_LINK_DOWN && troubled != 4 && troubled != CFG_DAEMON_OUTSIDER) {
 		info->tx_connected = troubled != 1;
 		info->rx_connected = troubled != 2;
 	}

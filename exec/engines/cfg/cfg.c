@@ -152,7 +152,7 @@ link_encode(const struct cs_link_info *info, uint32_t number)
 	    | (info->connected ? CFG_WIRE_CONNECTED : 0)
 	    | (info->tx_connected ? CFG_WIRE_TX_CONNECTED : 0)
 	    | (info->rx_connected ? CFG_WIRE_RX_CONNECTED : 0)
-	    | (info->in_use ? CFG_WIRE_IN_USE : 0) | (info->unused ? CFG_WIRE_UNUSED : 0);
+	    | (info->in_use ? CFG_WIRE_IN_USE : 0);
 	(void) snprintf(link.address, sizeof link.address, "%s", info->address);
 	(void) snprintf(link.local_address, sizeof link.local_address, "%s", info->local_address);
 	return link;

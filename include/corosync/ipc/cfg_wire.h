@@ -48,7 +48,6 @@ enum cfg_wire_event : uint32_t {		/* only to clients that track */
 #define CFG_WIRE_TX_CONNECTED	4u
 #define CFG_WIRE_RX_CONNECTED	8u
 #define CFG_WIRE_IN_USE		16u
-#define CFG_WIRE_UNUSED		32u
 
 struct cfg_wire_reply {
 	uint32_t error;		/* cs_error_t */

@@ -43,7 +43,7 @@ class View:
 
 
 def _link_fault(link: dict[str, Any]) -> str | None:
-    if not link["enabled"] or link.get("unused"):
+    if not link["enabled"]:
         return None
     if not link["connected"]:
         return None if link.get("tx_connected") else "down"
@@ -132,8 +132,8 @@ class Findings:
         with suppress(ValueError, TypeError, LookupError, AttributeError, RecursionError):
             return frozenset(
                 node["nodeid"] for node in self.read("links")
-                if not node["local"] and {_link_fault(link) for link in node["links"] if
-                                          link["enabled"] and not link.get("unused")} == {"down"})
+                if not node["local"]
+                and {_link_fault(link) for link in node["links"] if link["enabled"]} == {"down"})
         return frozenset()
 
     def remarks(self) -> Remarks | None:
