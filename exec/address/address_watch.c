@@ -141,7 +141,7 @@ is_usable(const struct net_address *local)
 static const struct machine_address *
 holder_find(const struct machine *machine, const struct followed *f, unsigned int *ret_interface)
 {
-	const struct machine_address *best = NULL;
+	const struct machine_address *best = nullptr;
 	int best_rank = -1;
 
 	for (size_t i = 0; i < machine->count; i++) {
@@ -195,7 +195,7 @@ address_look(const struct follower *follower, struct followed *f)
 	unsigned int interface = 0;
 	const struct machine_address *holder = holder_find(&follower->machine, f, &interface);
 
-	if (holder == NULL || !is_usable(&f->local))
+	if (holder == nullptr || !is_usable(&f->local))
 		f->reach = NO_ADDRESS;
 	else
 		f->reach = holder->running ? REACHED : NO_LINK;
@@ -323,7 +323,7 @@ message_take(struct follower *follower, struct nlmsghdr *h)
 static bool
 messages_take(struct follower *f)
 {
-	_Alignas(struct nlmsghdr) char buffer[READ_BYTES];
+	alignas(struct nlmsghdr) char buffer[READ_BYTES];
 	bool ours = false;
 
 	for (;;) {
@@ -420,7 +420,7 @@ follower_thread(void *argument)
 	(void) close(f->fd);
 	(void) close(f->netlink_fd);
 	free(f);
-	return NULL;
+	return nullptr;
 }
 
 /* The thread owns what it gets. */
@@ -433,17 +433,17 @@ follower_start(const struct address_watch_config *config, int fd)
 	pthread_t thread;
 	int r;
 
-	if (f == NULL)
+	if (f == nullptr)
 		return -ENOMEM;
 	f->fd = fd;
-	f->tells_machine = config->machine != NULL;
+	f->tells_machine = config->machine != nullptr;
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		struct followed *one = &f->address[f->count];
 
 		if (config->local[link].len == 0)
 			continue;
 		*one = (struct followed) { .link = link, .local = config->local[link] };
-		if (links_net(config->links, link) != NULL)
+		if (links_net(config->links, link) != nullptr)
 			one->joined = net_interface(links_net(config->links, link));
 		if (config->names_links)
 			(void) snprintf(one->over, sizeof one->over, " over link %u", link);
@@ -474,7 +474,7 @@ interface_take(const struct address_watch *w, const struct news *news)
 	struct net_join join;
 	int r;
 
-	if (net == NULL)
+	if (net == nullptr)
 		return;
 	r = net_interface_set(net, news->value, &join);
 	if (r == 0 && send(w->fd, &join, sizeof join, MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
@@ -486,15 +486,14 @@ interface_take(const struct address_watch *w, const struct news *news)
 }
 
 static int32_t
-on_news(int32_t fd, int32_t revents, void *data)
+on_news(int32_t fd, int32_t, void *data)
 {
 	struct address_watch *w = data;
 	struct news news;
-	struct iovec parts[] = { { &news, sizeof news }, { NULL, 0 } };
+	struct iovec parts[] = { { &news, sizeof news }, { nullptr, 0 } };
 	struct msghdr message = { .msg_iov = parts, .msg_iovlen = 2 };
 
-	(void) revents;
-	if (w->machine != NULL)
+	if (w->machine != nullptr)
 		parts[1] = (struct iovec) { w->machine->address, sizeof w->machine->address };
 	if (recvmsg(fd, &message, MSG_DONTWAIT) < (ssize_t) sizeof news)
 		return 0;
@@ -504,7 +503,7 @@ on_news(int32_t fd, int32_t revents, void *data)
 		w->config.mtu(w->config.host, news.link, news.value);
 	} else if (news.kind == NEWS_REACH) {
 		w->has_no_carrier[news.link] = news.value != REACHED;
-	} else if (w->machine != NULL) {
+	} else if (w->machine != nullptr) {
 		w->machine->count = news.value;
 		w->config.machine(w->config.host, w->machine);
 	}
@@ -517,7 +516,7 @@ address_watch_new(const struct address_watch_config *config, struct address_watc
 	struct address_watch *w = calloc(1, sizeof *w);
 	int r, fds[2];
 
-	if (w == NULL)
+	if (w == nullptr)
 		return -ENOMEM;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) < 0) {
 		r = -errno;
@@ -526,9 +525,9 @@ address_watch_new(const struct address_watch_config *config, struct address_watc
 	}
 	*w = (struct address_watch) { .config = *config, .fd = fds[0] };
 	r = qb_loop_poll_add(config->loop, QB_LOOP_MED, w->fd, POLLIN, w, on_news);
-	if (r == 0 && config->machine != NULL) {
+	if (r == 0 && config->machine != nullptr) {
 		w->machine = calloc(1, sizeof *w->machine);
-		r = w->machine == NULL ? -ENOMEM : 0;
+		r = w->machine == nullptr ? -ENOMEM : 0;
 	}
 	if (r == 0)
 		r = follower_start(config, fds[1]);
@@ -544,13 +543,13 @@ address_watch_new(const struct address_watch_config *config, struct address_watc
 struct address_watch *
 address_watch_free(struct address_watch *w)
 {
-	if (w == NULL)
-		return NULL;
+	if (w == nullptr)
+		return nullptr;
 	(void) qb_loop_poll_del(w->config.loop, w->fd);
 	(void) close(w->fd);
 	free(w->machine);
 	free(w);
-	return NULL;
+	return nullptr;
 }
 
 bool

@@ -32,7 +32,7 @@ local_ip_version(const struct config *config, uint32_t link)
 {
 	if (config->transport == CONFIG_TRANSPORT_UDP
 	    && config_key_line(config, "totem", "ip_version") == 0
-	    && strchr(config->link[link].multicast, ':') == NULL)
+	    && strchr(config->link[link].multicast, ':') == nullptr)
 		return CONFIG_IP_46;
 	return (enum config_ip_version) config->ip_version;
 }
@@ -46,9 +46,9 @@ has_address(const struct look *look, size_t index, enum local_reach reach,
 	const struct resolve_answer *answer = &look->answers[index];
 
 	return (resolve_allows(look->version, AF_INET)
-	    && local_address_lowest(answer, AF_INET, reach, machine) != NULL)
+	    && local_address_lowest(answer, AF_INET, reach, machine) != nullptr)
 	    || (resolve_allows(look->version, AF_INET6)
-	    && local_address_lowest(answer, AF_INET6, reach, machine) != NULL);
+	    && local_address_lowest(answer, AF_INET6, reach, machine) != nullptr);
 }
 
 /* Where this machine is that node. */
@@ -58,7 +58,7 @@ address_of(const struct look *look, size_t index)
 	const struct net_address *a = local_address_shared(look->answers,
 	    look->config->node_count, index, look->family, look->machine);
 
-	if (a == NULL && look->one_machine)
+	if (a == nullptr && look->one_machine)
 		a = local_address_lowest(&look->answers[index], look->family, REACH_LOOPBACK,
 		    look->machine);
 	return a;
@@ -85,13 +85,13 @@ loopbacks_distinct(const struct look *look, int family)
 
 	for (size_t i = 0; i < config->node_count; i++) {
 		const struct net_address *a = local_address_lowest(&look->answers[i], family,
-		    REACH_LOOPBACK, NULL);
+		    REACH_LOOPBACK, nullptr);
 
-		for (size_t j = i + 1; a != NULL && j < config->node_count; j++) {
+		for (size_t j = i + 1; a != nullptr && j < config->node_count; j++) {
 			const struct net_address *b = local_address_lowest(&look->answers[j],
-			    family, REACH_LOOPBACK, NULL);
+			    family, REACH_LOOPBACK, nullptr);
 
-			if (b != NULL && config->nodes[i].port == config->nodes[j].port
+			if (b != nullptr && config->nodes[i].port == config->nodes[j].port
 			    && local_address_compare(a, b) == 0)
 				return false;
 		}
@@ -127,12 +127,12 @@ family_is_common(const struct look *look, int family)
 	for (size_t i = 0; i < look->config->node_count; i++) {
 		const struct resolve_answer *answer = &look->answers[i];
 
-		if (!has_address(look, i, REACH_OTHERS, NULL)
+		if (!has_address(look, i, REACH_OTHERS, nullptr)
 		    && (!look->one_machine || answer->count == 0))
 			continue;
-		if (local_address_lowest(answer, family, REACH_OTHERS, NULL) == NULL
+		if (local_address_lowest(answer, family, REACH_OTHERS, nullptr) == nullptr
 		    && (!look->one_machine
-		    || local_address_lowest(answer, family, REACH_LOOPBACK, NULL) == NULL))
+		    || local_address_lowest(answer, family, REACH_LOOPBACK, nullptr) == nullptr))
 			return false;
 	}
 	return true;
@@ -206,7 +206,7 @@ index_by_id(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 	uint32_t node_id;
 
 	for (size_t i = 0; i < config->node_count; i++) {
-		if (!local_node_id(config, look->first_answers, i, NULL, &node_id)
+		if (!local_node_id(config, look->first_answers, i, nullptr, &node_id)
 		    || node_id != config->node_id)
 			continue;
 		*ret_index = i;
@@ -281,7 +281,7 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 static const struct net_address *
 address_beside_others(const struct look *look, size_t index, int family)
 {
-	const struct machine_address *best = NULL;
+	const struct machine_address *best = nullptr;
 
 	for (size_t m = 0; m < look->machine->count; m++) {
 		const struct machine_address *ours = &look->machine->address[m];
@@ -291,15 +291,15 @@ address_beside_others(const struct look *look, size_t index, int family)
 			continue;
 		for (size_t i = 0; i < look->config->node_count; i++) {
 			const struct net_address *other = local_address_lowest(&look->answers[i],
-			    family, REACH_OTHERS, NULL);
+			    family, REACH_OTHERS, nullptr);
 
-			if (i != index && other != NULL
+			if (i != index && other != nullptr
 			    && machine_same_network(other, &ours->address, ours->prefix_bits)
-			    && (best == NULL || local_address_steadier(ours, best)))
+			    && (best == nullptr || local_address_steadier(ours, best)))
 				best = ours;
 		}
 	}
-	return best != NULL ? &best->address : NULL;
+	return best != nullptr ? &best->address : nullptr;
 }
 
 static int
@@ -308,7 +308,7 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 	const struct config_node *node = &look->config->nodes[index];
 	const struct resolve_answer *answer = &look->answers[index];
 	const struct net_address *wanted = local_address_lowest(answer, look->family, REACH_OTHERS,
-	    NULL);
+	    nullptr);
 	char id[32] = "";
 
 	if (node->node_id != CONFIG_UNSET)
@@ -318,7 +318,7 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 		    id);
 		return -EAGAIN;
 	}
-	if (!has_address(look, index, REACH_OTHERS, NULL)) {
+	if (!has_address(look, index, REACH_OTHERS, nullptr)) {
 		why_add(why, "our own address '%s'%s is a loopback address, which the other nodes "
 		    "cannot reach", node->address[look->link], id);
 		why_hosts(why, answer);
@@ -327,7 +327,7 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 		why_add(why, "; correct the address of the name");
 		return -EAGAIN;
 	}
-	if (has_address(look, index, REACH_OTHERS, look->machine) && wanted != NULL) {
+	if (has_address(look, index, REACH_OTHERS, look->machine) && wanted != nullptr) {
 		why_add(why, "the node '%s'%s", node->address[look->link], id);
 		why_family_absent(why, wanted, look->machine);
 		return -EAGAIN;
@@ -356,14 +356,14 @@ address_find(const struct look *look, struct local_found *found, char why[LOCAL_
 	const struct net_address *a = address_of(look, index);
 	char text[INET6_ADDRSTRLEN];
 
-	if (a == NULL && look->answers[index].count > 0
-	    && !has_address(look, index, REACH_OTHERS, NULL)) {
+	if (a == nullptr && look->answers[index].count > 0
+	    && !has_address(look, index, REACH_OTHERS, nullptr)) {
 		const int second = look->family == AF_INET ? AF_INET6 : AF_INET;
 
 		a = address_beside_others(look, index, look->family);
-		if (a == NULL && resolve_allows(look->version, second))
+		if (a == nullptr && resolve_allows(look->version, second))
 			a = address_beside_others(look, index, second);
-		if (a != NULL) {
+		if (a != nullptr) {
 			why_add(why, "The name '%s' of this node has only a loopback address here",
 			    node->address[look->link]);
 			why_hosts(why, &look->answers[index]);
@@ -372,7 +372,7 @@ address_find(const struct look *look, struct local_found *found, char why[LOCAL_
 			    net_address_text(a, text, sizeof text));
 		}
 	}
-	if (a == NULL)
+	if (a == nullptr)
 		return address_missing(look, index, why);
 	why_ambiguous(why, a, look->machine);
 	/* The entry has the interface, which the file need not name. */
@@ -527,20 +527,20 @@ local_node_id(const struct config *config, const struct resolve_answer *answers,
 {
 	const struct config_node *node = &config->nodes[index];
 	const struct net_address *a = local_address_lowest(&answers[index], AF_INET, REACH_OTHERS,
-	    NULL);
+	    nullptr);
 
 	if (node->node_id != CONFIG_UNSET) {
 		*ret_node_id = (uint32_t) node->node_id;
 		return true;
 	}
-	if (found != NULL && found->link != 0)
-		found = NULL;
-	if (a == NULL && found != NULL && found->index == index
+	if (found != nullptr && found->link != 0)
+		found = nullptr;
+	if (a == nullptr && found != nullptr && found->index == index
 	    && found->address.sa.any.sa_family == AF_INET)
 		a = &found->address;
-	if (a == NULL && found != NULL && found->one_machine)
-		a = local_address_lowest(&answers[index], AF_INET, REACH_LOOPBACK, NULL);
-	if (a == NULL)
+	if (a == nullptr && found != nullptr && found->one_machine)
+		a = local_address_lowest(&answers[index], AF_INET, REACH_LOOPBACK, nullptr);
+	if (a == nullptr)
 		return false;
 	*ret_node_id = ntohl(a->sa.v4.sin_addr.s_addr);
 	if (config->clear_node_high_bit)
@@ -557,9 +557,9 @@ local_peer(const struct config *config, const struct resolve_answer *answers,
 	    found->prefix_bits);
 	struct net_address address;
 
-	if (a == NULL && found->one_machine)
-		a = local_address_lowest(&answers[index], family, REACH_LOOPBACK, NULL);
-	if (a == NULL)
+	if (a == nullptr && found->one_machine)
+		a = local_address_lowest(&answers[index], family, REACH_LOOPBACK, nullptr);
+	if (a == nullptr)
 		return false;
 	address = *a;
 	resolve_port_set(&address, config_node_port(config, &config->nodes[index], found->link));

@@ -22,7 +22,6 @@
  */
 #ifndef CORE_LOCAL_H
 #define CORE_LOCAL_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "exec/config/config.h"

@@ -35,16 +35,16 @@ const struct net_address *
 local_address_lowest(const struct resolve_answer *answer, int family, enum local_reach reach,
     const struct machine *machine)
 {
-	const struct net_address *best = NULL;
+	const struct net_address *best = nullptr;
 
 	for (size_t i = 0; i < answer->count; i++) {
 		const struct net_address *a = &answer->address[i];
 
 		if (a->sa.any.sa_family != family
 		    || machine_is_loopback(a) != (reach == REACH_LOOPBACK)
-		    || (machine != NULL && machine_has(machine, a) == NULL))
+		    || (machine != nullptr && machine_has(machine, a) == nullptr))
 			continue;
-		if (best == NULL || local_address_compare(a, best) < 0)
+		if (best == nullptr || local_address_compare(a, best) < 0)
 			best = a;
 	}
 	return best;
@@ -71,7 +71,7 @@ const struct net_address *
 local_address_shared(const struct resolve_answer *answers, size_t count, size_t index, int family,
     const struct machine *machine)
 {
-	const struct net_address *best = NULL;
+	const struct net_address *best = nullptr;
 	size_t best_near = 0;
 
 	for (size_t i = 0; i < answers[index].count; i++) {
@@ -79,12 +79,12 @@ local_address_shared(const struct resolve_answer *answers, size_t count, size_t 
 		const struct machine_address *ours = machine_has(machine, a);
 		size_t near;
 
-		if (ours == NULL || a->sa.any.sa_family != family || machine_is_loopback(a))
+		if (ours == nullptr || a->sa.any.sa_family != family || machine_is_loopback(a))
 			continue;
 		/* All machines have link-local addresses of one network, which says nothing. */
 		near = machine_is_link_local(a) ? 0
 		    : local_address_peers(answers, count, index, a, ours->prefix_bits);
-		if (best != NULL && (near < best_near
+		if (best != nullptr && (near < best_near
 		    || (near == best_near && local_address_compare(a, best) > 0)))
 			continue;
 		best = a;
@@ -97,15 +97,15 @@ const struct net_address *
 local_address_near(const struct resolve_answer *answer, const struct net_address *ours,
     unsigned int prefix_bits)
 {
-	const struct net_address *best = NULL;
+	const struct net_address *best = nullptr;
 
 	for (size_t i = 0; i < answer->count; i++) {
 		const struct net_address *a = &answer->address[i];
 
 		if (!machine_is_loopback(a) && machine_same_network(a, ours, prefix_bits)
-		    && (best == NULL || local_address_compare(a, best) < 0))
+		    && (best == nullptr || local_address_compare(a, best) < 0))
 			best = a;
 	}
-	return best != NULL ? best
-	    : local_address_lowest(answer, ours->sa.any.sa_family, REACH_OTHERS, NULL);
+	return best != nullptr ? best
+	    : local_address_lowest(answer, ours->sa.any.sa_family, REACH_OTHERS, nullptr);
 }

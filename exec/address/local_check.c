@@ -36,7 +36,7 @@ answers_wait(const struct work_queue *queue)
 {
 	uint64_t end_ns = clock_now_ns() + LOCAL_CHECK_SECONDS * SEC_NS, now_ns;
 
-	while (work_next(queue, NULL) != NULL && (now_ns = clock_now_ns()) < end_ns)
+	while (work_next(queue, nullptr) != nullptr && (now_ns = clock_now_ns()) < end_ns)
 		(void) work_report((int) ((end_ns - now_ns) / MS_NS) + 1);
 }
 
@@ -183,7 +183,7 @@ local_check(const struct config *config, const char *file, const char *state_dir
 	int r;
 
 	*ret_check = c;
-	if (c == NULL) {
+	if (c == nullptr) {
 		config_report(reports, CONFIG_WARNING, file, 0, "this machine's addresses were not "
 		    "looked at: %s", strerror(ENOMEM));
 		return 0;
@@ -216,11 +216,11 @@ local_check_id(const struct local_check *c, const struct config *config, size_t 
 	const uint64_t written = config->nodes[index].node_id;
 	uint32_t id = written != CONFIG_UNSET ? (uint32_t) written : 0;
 
-	if (c == NULL)
+	if (c == nullptr)
 		return id;
 	if (c->has_plan)
 		return c->plan.ids[index];
-	(void) local_node_id(config, c->answers[0], index, NULL, &id);
+	(void) local_node_id(config, c->answers[0], index, nullptr, &id);
 	return id;
 }
 
@@ -257,10 +257,10 @@ local_check_reload(struct local_check *c, const char *run_dir, struct plan_view 
 
 	(void) snprintf(path, sizeof path, "%s/" PLAN_FILE_NAME, run_dir);
 	from = fopen(path, "re");
-	if (from == NULL)
+	if (from == nullptr)
 		return false;
 	used = calloc(1, sizeof *used);
-	c->has_plan = used != NULL && plan_file_read(from, used) && reload_plan(c, used);
+	c->has_plan = used != nullptr && plan_file_read(from, used) && reload_plan(c, used);
 	free(used);
 	(void) fclose(from);
 	return local_check_start(c, ret_view);

@@ -17,7 +17,7 @@ interface_find(const struct config *config, uint32_t link, const struct machine 
 {
 	enum config_ip_version version = local_ip_version(config, link);
 	int first = version == CONFIG_IP_4 || version == CONFIG_IP_46 ? AF_INET : AF_INET6;
-	const struct machine_address *best = NULL;
+	const struct machine_address *best = nullptr;
 	struct net_address bind;
 	bool numeric = resolve_numeric(config->link[link].bind, version, &bind);
 
@@ -34,7 +34,7 @@ interface_find(const struct config *config, uint32_t link, const struct machine 
 		    : strcmp(config->link[link].bind, ours->interface) != 0
 		    || !resolve_allows(version, family))
 			continue;
-		if (best == NULL || local_address_steadier(ours, best)
+		if (best == nullptr || local_address_steadier(ours, best)
 		    || (family == first && best->address.sa.any.sa_family != first))
 			best = ours;
 	}
@@ -73,7 +73,7 @@ local_network_find(const struct config *config, const struct machine *machine,
 	const struct machine_address *best = interface_find(config, found->link, machine);
 	int r;
 
-	if (best == NULL) {
+	if (best == nullptr) {
 		why_add(why, "no interface that is up has an address in the network of "
 		    "bindnetaddr %s", link->bind);
 		why_ours(why, machine);

@@ -158,7 +158,7 @@ ids_find(const struct config *config, const struct resolve_answer *answers,
     uint32_t ret_ids[CONFIG_NODES_MAX])
 {
 	for (size_t i = 0; i < config->node_count; i++) {
-		if (!local_node_id(config, answers, i, NULL, &ret_ids[i]))
+		if (!local_node_id(config, answers, i, nullptr, &ret_ids[i]))
 			return false;
 		for (size_t k = 0; k < i; k++)
 			if (ret_ids[k] == ret_ids[i])
@@ -175,7 +175,7 @@ knows_address(const struct config *config,
 {
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
 		if (config_has_link(config, link) && (answers[link][index].count > 0
-		    || strchr(config->nodes[index].address[link], '%') != NULL))
+		    || strchr(config->nodes[index].address[link], '%') != nullptr))
 			return true;
 	return false;
 }
@@ -245,10 +245,10 @@ is_primary_here(const struct machine *machine, const struct resolve_answer *answ
 
 		if (machine_is_loopback(&answer->address[i]))
 			continue;
-		if (ours != NULL && !machine_is_floating(machine, ours))
+		if (ours != nullptr && !machine_is_floating(machine, ours))
 			return true;
-		is_elsewhere |= ours == NULL;
-		floats_here |= ours != NULL;
+		is_elsewhere |= ours == nullptr;
+		floats_here |= ours != nullptr;
 	}
 	return floats_here && !is_elsewhere;
 }

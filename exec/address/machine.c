@@ -72,13 +72,13 @@ machine_address_covers(const struct machine_address *ours, const struct net_addr
 const struct machine_address *
 machine_has(const struct machine *machine, const struct net_address *address)
 {
-	const struct machine_address *best = NULL;
+	const struct machine_address *best = nullptr;
 
 	for (size_t i = 0; i < machine->count; i++) {
 		const struct machine_address *ours = &machine->address[i];
 
 		if (machine_address_covers(ours, address)
-		    && (best == NULL || (ours->running && !best->running)))
+		    && (best == nullptr || (ours->running && !best->running)))
 			best = ours;
 	}
 	return best;
@@ -152,7 +152,7 @@ machine_is_called(const char *host_name, const char *name)
 		return true;
 	/* One of them has a domain behind it, and the other has none. */
 	return (host_len > len ? host_name : name)[shorter] == '.'
-	    && memchr(name, '.', shorter) == NULL;
+	    && memchr(name, '.', shorter) == nullptr;
 }
 
 static unsigned int
@@ -199,16 +199,16 @@ flags_read(struct machine *machine)
 	char line[128], digits[3] = "", name[IF_NAMESIZE];
 	unsigned int flags;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return;
 	address.sa.v6.sin6_family = AF_INET6;
-	while (fgets(line, sizeof line, file) != NULL) {
+	while (fgets(line, sizeof line, file) != nullptr) {
 		/* The address without colons, interface, prefix length, scope, flags, name. */
 		if (sscanf(line, "%*32[0-9a-f] %*x %*x %*x %x %15s", &flags, name) != 2)
 			continue;
 		for (size_t i = 0; i < 16; i++) {
 			memcpy(digits, &line[2 * i], 2);
-			address.sa.v6.sin6_addr.s6_addr[i] = (uint8_t) strtoul(digits, NULL, 16);
+			address.sa.v6.sin6_addr.s6_addr[i] = (uint8_t) strtoul(digits, nullptr, 16);
 		}
 		flags_set(machine, &address, name, flags);
 	}
@@ -226,11 +226,11 @@ machine_read(struct machine *machine)
 	machine->host_name[sizeof machine->host_name - 1] = '\0';
 	if (getifaddrs(&list) < 0)
 		return -errno;
-	for (const struct ifaddrs *i = list; i != NULL; i = i->ifa_next) {
+	for (const struct ifaddrs *i = list; i != nullptr; i = i->ifa_next) {
 		struct machine_address *to = &machine->address[machine->count];
-		int family = i->ifa_addr != NULL ? i->ifa_addr->sa_family : AF_UNSPEC;
+		int family = i->ifa_addr != nullptr ? i->ifa_addr->sa_family : AF_UNSPEC;
 
-		if ((family != AF_INET && family != AF_INET6) || i->ifa_netmask == NULL
+		if ((family != AF_INET && family != AF_INET6) || i->ifa_netmask == nullptr
 		    || machine->count == MACHINE_ADDRESSES_MAX)
 			continue;
 		*to = (struct machine_address) { .loopback = (i->ifa_flags & IFF_LOOPBACK) != 0,

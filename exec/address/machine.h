@@ -7,7 +7,6 @@
 #ifndef CORE_MACHINE_H
 #define CORE_MACHINE_H
 #include <net/if.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "exec/net/net.h"

@@ -72,7 +72,7 @@ id_keep(const struct plan_input *in, struct plan *plan, size_t index, char why[L
 
 	if (was >= 0) {
 		plan->ids[index] = (uint32_t) in->used_config->nodes[was].node_id;
-	} else if (!local_node_id(in->config, in->answers[0], index, NULL, &plan->ids[index])) {
+	} else if (!local_node_id(in->config, in->answers[0], index, nullptr, &plan->ids[index])) {
 		why_add(why, "the new node '%s' has no nodeid, and its address is not known yet; "
 		    "give it a nodeid", node->address[0]);
 		return -EINVAL;
@@ -137,7 +137,7 @@ plan_make(const struct plan_input *in, struct plan *plan, char why[LOCAL_WHY_MAX
 
 	memset(plan, 0, sizeof *plan);
 	why[0] = '\0';
-	r = in->used == NULL ? ids_begin(in, plan, why) : ids_keep(in, plan, why);
+	r = in->used == nullptr ? ids_begin(in, plan, why) : ids_keep(in, plan, why);
 	if (r < 0 || plan->is_removed)
 		return r;
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)

@@ -10,7 +10,7 @@
 
 #define LINE_BYTES	(2 * CONFIG_TEXT_MAX + RESOLVE_ADDRESSES_MAX * INET6_ADDRSTRLEN)
 
-_Static_assert(CONFIG_TEXT_MAX == 256 && INET6_ADDRSTRLEN == 46, "the widths for sscanf()");
+static_assert(CONFIG_TEXT_MAX == 256 && INET6_ADDRSTRLEN == 46, "the widths for sscanf()");
 
 static void
 entry_print(FILE *to, const struct plan_view *view, size_t index, uint32_t link)
@@ -116,7 +116,7 @@ plan_file_read(FILE *from, struct plan_file *file)
 	if (fscanf(from, "addresses %u %" SCNu32 " ", &version, &file->plan.node_id) != 2
 	    || version != 1)
 		return false;
-	while (fgets(line, sizeof line, from) != NULL) {
+	while (fgets(line, sizeof line, from) != nullptr) {
 		const bool is_valid = node_read(line, file) || entry_read(line, file)
 		    || local_read(line, file);
 

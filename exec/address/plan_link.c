@@ -56,7 +56,7 @@ local_add(const struct choosing *c, struct local_found local)
 	const uint32_t number = c->released.link;
 	const uint16_t ports[] = { config_node_port(c->in->config, c->node, number),
 	    config_node_fallback_port(c->in->config, c->node, number) };
-	const size_t first = c->used != NULL
+	const size_t first = c->used != nullptr
 	    && resolve_port(&c->used->local[0].address) == ports[1];
 	const size_t port_count = ports[0] == ports[1] ? 1 : 2;
 	struct plan_link *link = c->result;
@@ -115,13 +115,13 @@ has_routed_peer(const struct choosing *c, int family)
 	for (size_t i = 0; i < c->in->config->node_count; i++) {
 		const struct resolve_answer *peer = &c->answers[i];
 		bool is_routed = i != c->released.index
-		    && local_address_lowest(peer, family, REACH_OTHERS, NULL) != NULL;
+		    && local_address_lowest(peer, family, REACH_OTHERS, nullptr) != nullptr;
 
 		for (size_t k = 0; is_routed && k < c->own->count; k++) {
 			const struct net_address *a = &c->own->address[k];
 			const struct machine_address *ours = machine_has(c->in->machine, a);
 
-			if (ours != NULL && a->sa.any.sa_family == family)
+			if (ours != nullptr && a->sa.any.sa_family == family)
 				is_routed = !machine_same_network(a, local_address_near(peer, a,
 				    ours->prefix_bits), ours->prefix_bits);
 		}
@@ -163,7 +163,7 @@ preferred_find(const struct choosing *c)
 {
 	const struct machine *machine = c->in->machine;
 	const struct machine_address *released = machine_has(machine, &c->released.address);
-	const bool may_differ = c->is_name && !c->in->config->verbs && released != NULL;
+	const bool may_differ = c->is_name && !c->in->config->verbs && released != nullptr;
 
 	if (!may_differ || !machine_is_floating(machine, released))
 		return c->released;
@@ -235,7 +235,7 @@ static void
 listed_choose(const struct choosing *c)
 {
 	const struct config *config = c->in->config;
-	const bool keeps = c->used != NULL && keeps_address(c);
+	const bool keeps = c->used != nullptr && keeps_address(c);
 	const bool has_fallbacks = c->is_name && config->transport == CONFIG_TRANSPORT_UDPU
 	    && !config->verbs;
 	const bool is_confirmed = keeps && !(c->used->is_provisional && c->in->is_alone)
@@ -266,9 +266,9 @@ plan_link_make(const struct plan_input *in, struct plan *plan, uint32_t link)
 	struct net_address literal;
 
 	cs_assert(in->used != plan);
-	if (in->used != NULL && in->used->link[link].count > 0)
+	if (in->used != nullptr && in->used->link[link].count > 0)
 		c.used = &in->used->link[link];
-	if (c.used == NULL && (in->answered >> link & 1) == 0)
+	if (c.used == nullptr && (in->answered >> link & 1) == 0)
 		return;
 	c.is_name = !resolve_numeric(c.node->address[link], CONFIG_IP_64, &literal);
 	released_find(&c, &plan->proof);
@@ -276,6 +276,6 @@ plan_link_make(const struct plan_input *in, struct plan *plan, uint32_t link)
 		listed_choose(&c);
 		return;
 	}
-	c.result->local[0] = c.used != NULL ? c.used->local[0] : c.released;
+	c.result->local[0] = c.used != nullptr ? c.used->local[0] : c.released;
 	c.result->count = c.result->local[0].address.len != 0;
 }

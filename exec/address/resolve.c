@@ -112,11 +112,11 @@ resolve_hosts_line(const char *text, const char *name, bool loopback, char *ret_
 {
 	unsigned int number = 1;
 
-	for (const char *line = text; line != NULL; number++) {
+	for (const char *line = text; line != nullptr; number++) {
 		if (hosts_line_matches(line, name, loopback, ret_line, size))
 			return number;
 		line = strchr(line, '\n');
-		line = line != NULL ? line + 1 : NULL;
+		line = line != nullptr ? line + 1 : nullptr;
 	}
 	ret_line[0] = '\0';
 	return 0;
@@ -128,7 +128,7 @@ hosts_line_find(struct resolve_answer *answer, bool loopback)
 {
 	char line[RESOLVE_LINE_MAX - 32], *text = malloc(HOSTS_BYTES_MAX);
 	int fd = open(HOSTS_FILE, O_RDONLY | O_CLOEXEC);
-	ssize_t len = text != NULL && fd >= 0 ? read(fd, text, HOSTS_BYTES_MAX - 1) : 0;
+	ssize_t len = text != nullptr && fd >= 0 ? read(fd, text, HOSTS_BYTES_MAX - 1) : 0;
 	unsigned int number = 0;
 
 	if (len > 0) {
@@ -162,10 +162,10 @@ name_lookup(enum config_ip_version version, struct resolve_answer *answer)
 	struct addrinfo *list;
 	bool loopback = false;
 
-	answer->error = getaddrinfo(answer->name, NULL, &hints, &list);
+	answer->error = getaddrinfo(answer->name, nullptr, &hints, &list);
 	if (answer->error != 0)
 		return;
-	for (const struct addrinfo *i = list; i != NULL; i = i->ai_next) {
+	for (const struct addrinfo *i = list; i != nullptr; i = i->ai_next) {
 		struct net_address *to = &answer->address[answer->count];
 
 		if (answer->count == RESOLVE_ADDRESSES_MAX || i->ai_addrlen > sizeof to->sa
@@ -204,7 +204,7 @@ resolve_ask(struct work_queue *queue, const char *name, enum config_ip_version v
 {
 	struct resolve_question *q = calloc(1, sizeof *q);
 
-	if (q == NULL)
+	if (q == nullptr)
 		return -ENOMEM;
 	q->job = (struct work_job) { .run = question_run, .done = done, .release = free,
 	    .owner = owner };

@@ -6,7 +6,6 @@
  */
 #ifndef CORE_RESOLVE_H
 #define CORE_RESOLVE_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "exec/config/config.h"

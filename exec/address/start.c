@@ -90,15 +90,16 @@ link_follow(struct start *s, uint32_t link)
 	if (!machine_needs_scope(local))
 		return false;
 	holder = machine_has(&s->machine, local);
-	if (home[0] == '\0' && holder != NULL && holder->running)
+	if (home[0] == '\0' && holder != nullptr && holder->running)
 		memcpy(home, holder->interface, IF_NAMESIZE);
 	anywhere.sa.v6.sin6_scope_id = 0;
-	holder = name != NULL ? NULL : machine_has(&s->machine, &anywhere);
+	holder = name != nullptr ? nullptr : machine_has(&s->machine, &anywhere);
 	for (size_t i = 0; i < s->machine.count; i++)
 		if (machine_address_covers(&s->machine.address[i], &anywhere)
-		    && strcmp(s->machine.address[i].interface, name != NULL ? name + 1 : home) == 0)
+		    && strcmp(s->machine.address[i].interface,
+		    name != nullptr ? name + 1 : home) == 0)
 			holder = &s->machine.address[i];
-	if (holder == NULL || holder->tentative || machine_address_is(holder, local))
+	if (holder == nullptr || holder->tentative || machine_address_is(holder, local))
 		return false;
 	local->sa.v6.sin6_scope_id = holder->address.sa.v6.sin6_scope_id;
 	return true;
@@ -140,7 +141,7 @@ plan_renew(struct start *s, bool has_changed)
 		return;
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		has_changed |= s->config->node_count > 0 && link_follow(s, link);
-		if (config_has_link(s->config, link) && start_name_awaited(s, link) != NULL)
+		if (config_has_link(s->config, link) && start_name_awaited(s, link) != nullptr)
 			input.answered &= (uint8_t) ~(1u << link);
 	}
 	before = s->plan;
@@ -211,17 +212,17 @@ wait_say(struct start *s, const char *why)
 static uint8_t
 links_answered(struct start *s)
 {
-	const char *awaited = NULL;
+	const char *awaited = nullptr;
 	char why[LOCAL_WHY_MAX] = "";
 	uint8_t links = s->config->links;
 
 	for (uint32_t link = CONFIG_LINKS_MAX; link-- > 0 && s->tick_count < ANSWERS_TICKS;) {
-		if (!config_has_link(s->config, link) || start_name_awaited(s, link) == NULL)
+		if (!config_has_link(s->config, link) || start_name_awaited(s, link) == nullptr)
 			continue;
 		awaited = start_name_awaited(s, link);
 		links &= (uint8_t) ~(1u << link);
 	}
-	if (awaited != NULL && s->tick_count < PATIENCE_TICKS)
+	if (awaited != nullptr && s->tick_count < PATIENCE_TICKS)
 		return 0;
 	if (links == 0) {
 		why_add(why, "the resolver has not answered for the name '%s' yet", awaited);
@@ -358,7 +359,7 @@ void
 start_names_follow(struct start *s)
 {
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		for (size_t i = 0; s->link[link].now != NULL && i < s->config->node_count; i++)
+		for (size_t i = 0; s->link[link].now != nullptr && i < s->config->node_count; i++)
 			s->link[link].now->name[i].is_stale = true;
 	(void) start_names_ask(s);
 	if (!s->ticking && has_names(s))
@@ -372,7 +373,7 @@ start_new(qb_loop_t *loop, struct config *config, const char *state_dir,
 	struct start *s = calloc(1, sizeof *s);
 	int r;
 
-	if (s == NULL)
+	if (s == nullptr)
 		return -ENOMEM;
 	s->loop = loop;
 	s->config = config;
@@ -381,7 +382,7 @@ start_new(qb_loop_t *loop, struct config *config, const char *state_dir,
 	s->state_dir = state_dir;
 	r = start_room(s, config);
 	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
-		for (size_t i = 0; s->link[link].now != NULL && i < config->node_count; i++)
+		for (size_t i = 0; s->link[link].now != nullptr && i < config->node_count; i++)
 			start_name_init(s->link[link].now, i, config->nodes[i].address[link]);
 	}
 	if (r == 0)
@@ -404,8 +405,8 @@ start_new(qb_loop_t *loop, struct config *config, const char *state_dir,
 struct start *
 start_free(struct start *s)
 {
-	if (s == NULL)
-		return NULL;
+	if (s == nullptr)
+		return nullptr;
 	(void) qb_loop_timer_del(s->loop, s->timer);
 	work_abandon(s);
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
@@ -413,5 +414,5 @@ start_free(struct start *s)
 		free(s->link[link].next);
 	}
 	free(s);
-	return NULL;
+	return nullptr;
 }

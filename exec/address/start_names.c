@@ -104,14 +104,14 @@ own_say(const struct start *s, uint32_t link, const struct resolve_answer *answe
 {
 	const struct net_address *own = start_link(s, link);
 	const struct net_address *other = local_address_lowest(answer, own->sa.any.sa_family,
-	    REACH_OTHERS, NULL);
+	    REACH_OTHERS, nullptr);
 	const unsigned int bits = own->sa.any.sa_family == AF_INET ? 32 : 128;
 	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
 
 	for (size_t i = 0; i < answer->count; i++)
 		if (machine_same_network(&answer->address[i], own, bits))
 			return;
-	if (other != NULL)
+	if (other != nullptr)
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The name '%s' now resolves to %s, but this "
 		    "node stays at %s. Restart corosync before you remove that address.",
 		    answer->name, net_address_text(other, now, sizeof now),
@@ -202,7 +202,7 @@ start_name_awaited(const struct start *s, uint32_t link)
 		if (!name->fixed && !name->answered)
 			return s->config->nodes[i].address[link];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* --- questions ------------------------------------------------------------------------------- */

@@ -23,11 +23,11 @@ start_room(struct start *s, const struct config *config)
 
 		if (number > 0 && !config_has_link(config, number))
 			continue;
-		if (link->now == NULL)
+		if (link->now == nullptr)
 			link->now = calloc(1, sizeof *link->now);
-		if (link->next == NULL)
+		if (link->next == nullptr)
 			link->next = calloc(1, sizeof *link->next);
-		if (link->now == NULL || link->next == NULL)
+		if (link->now == nullptr || link->next == nullptr)
 			return -ENOMEM;
 	}
 	return 0;
@@ -62,9 +62,9 @@ start_link_expected(const struct start *s, uint32_t link)
 	for (int i = 0; i < 2 && address.len == 0; i++, v4 = !v4) {
 		const struct net_address *a = local_address_lowest(
 		    &s->link[link].now->answer[index], v4 ? AF_INET : AF_INET6, REACH_OTHERS,
-		    NULL);
+		    nullptr);
 
-		if (a == NULL)
+		if (a == nullptr)
 			continue;
 		address = *a;
 		resolve_port_set(&address, config_node_port(s->config, &s->config->nodes[index],
@@ -86,7 +86,7 @@ view_make(const struct start *s, const struct config *config, const struct plan 
 	struct plan_view view = { .config = config, .plan = plan };
 
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		if (names_of(s, config, link) != NULL)
+		if (names_of(s, config, link) != nullptr)
 			view.answers[link] = names_of(s, config, link)->answer;
 	return view;
 }
@@ -139,7 +139,7 @@ nodes_swap(struct start *s, struct config *config, size_t a, size_t b)
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		struct start_names *names = names_of(s, config, link);
 
-		if (names == NULL)
+		if (names == nullptr)
 			continue;
 		swap(&names->answer[a], &names->answer[b], sizeof names->answer[0]);
 		swap(&names->name[a], &names->name[b], sizeof names->name[0]);
@@ -189,14 +189,14 @@ next_fill(struct start *s, const struct config *next, const struct start_lookups
 	for (uint32_t number = 0; number < CONFIG_LINKS_MAX; number++) {
 		struct start_link *link = &s->link[number];
 
-		for (size_t i = 0; link->next != NULL && i < next->node_count; i++) {
+		for (size_t i = 0; link->next != nullptr && i < next->node_count; i++) {
 			const char *text = next->nodes[i].address[number];
 			int at = plan_entry_find(s->config, number, text);
 
 			if (at >= 0) {
 				link->next->answer[i] = link->now->answer[at];
 				link->next->name[i] = link->now->name[at];
-			} else if (lookups != NULL) {
+			} else if (lookups != nullptr) {
 				name_begin(link->next, i, text, lookups);
 			}
 		}
@@ -223,7 +223,7 @@ start_nodes_check(struct start *s, struct config *next, const struct start_looku
 		(void) snprintf(why, LOCAL_WHY_MAX, "%s", strerror(ENOMEM));
 		return -ENOMEM;
 	}
-	if (lookups->machine != NULL) {
+	if (lookups->machine != nullptr) {
 		s->machine.count = lookups->machine->count;
 		memcpy(s->machine.address, lookups->machine->address,
 		    s->machine.count * sizeof s->machine.address[0]);
@@ -247,7 +247,7 @@ start_nodes_identify(const struct start *s, const struct config *next)
 	char why[LOCAL_WHY_MAX];
 	struct plan plan;
 
-	input.used = NULL;
+	input.used = nullptr;
 	return plan_make(&input, &plan, why) == 0 && plan.node_id == s->plan.node_id;
 }
 
@@ -255,7 +255,7 @@ void
 start_nodes_change(struct start *s, const struct config *next)
 {
 	cs_assert(s->begun && next->nodes[s->next_plan.index].node_id == s->plan.node_id);
-	next_fill(s, next, NULL);
+	next_fill(s, next, nullptr);
 	s->plan = s->next_plan;
 	for (uint32_t number = 0; number < CONFIG_LINKS_MAX; number++) {
 		struct start_link *link = &s->link[number];

@@ -14,10 +14,10 @@ cs_assert_handler_set(cs_assert_fn handler)
 	assert_handler = handler;
 }
 
-_Noreturn void
+[[noreturn]] void
 cs_assert_failed(const char *expression, const char *file, int line)
 {
-	if (assert_handler != NULL)
+	if (assert_handler != nullptr)
 		assert_handler(expression, file, line);
 	fprintf(stderr, "%s:%d: assertion failed: %s\n", file, line, expression);
 	abort();

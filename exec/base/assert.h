@@ -12,7 +12,7 @@ typedef void (*cs_assert_fn)(const char *expression, const char *file, int line)
 
 /* Replaces the handler.  NULL means the default, which prints to stderr and aborts. */
 void cs_assert_handler_set(cs_assert_fn handler);
-_Noreturn void cs_assert_failed(const char *expression, const char *file, int line);
+[[noreturn]] void cs_assert_failed(const char *expression, const char *file, int line);
 
 #define cs_assert(expression) \
 	((expression) ? (void) 0 : cs_assert_failed(#expression, __FILE__, __LINE__))

@@ -7,7 +7,6 @@
  */
 #ifndef BASE_BUF_H
 #define BASE_BUF_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -38,7 +37,7 @@ buf_get_bytes(struct buf_reader *in, size_t len)
 
 	if (in->failed || len > in->left) {
 		in->failed = true;
-		return NULL;
+		return nullptr;
 	}
 	in->at += len;
 	in->left -= len;
@@ -90,7 +89,7 @@ buf_put_room(struct buf_writer *out, size_t len)
 
 	if (out->failed || len > out->left) {
 		out->failed = true;
-		return NULL;
+		return nullptr;
 	}
 	out->at += len;
 	out->left -= len;
@@ -117,7 +116,7 @@ buf_put_bytes(struct buf_writer *out, const void *data, size_t len)
 {
 	uint8_t *at = buf_put_room(out, len);
 
-	if (at != NULL && len > 0)
+	if (at != nullptr && len > 0)
 		memcpy(at, data, len);
 }
 

@@ -6,7 +6,6 @@
  */
 #ifndef BASE_LIMITER_H
 #define BASE_LIMITER_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

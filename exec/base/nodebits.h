@@ -5,7 +5,6 @@
  */
 #ifndef BASE_NODEBITS_H
 #define BASE_NODEBITS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -51,7 +51,7 @@ record_numbers(struct record_ring *ring, uint16_t site, uint64_t now_ns, uint32_
 {
 	struct cs_record *record;
 
-	if (ring->record == NULL)
+	if (ring->record == nullptr)
 		return;
 	record = record_begin(ring, now_ns);
 	record->site = site;
@@ -73,7 +73,7 @@ record_text(struct record_ring *ring, uint16_t site, uint64_t now_ns, uint32_t n
 	struct cs_record *record;
 	size_t more = (len + CS_RECORD_TEXT_BYTES - 1) / CS_RECORD_TEXT_BYTES;
 
-	if (ring->record == NULL)
+	if (ring->record == nullptr)
 		return;
 	if (more > ring->mask / 2) {
 		more = (size_t) (ring->mask / 2);

@@ -6,7 +6,6 @@
  */
 #ifndef BASE_SEQ_H
 #define BASE_SEQ_H
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns b - a as a signed distance. */

@@ -51,7 +51,7 @@ vq_voter_find(const struct vq_voters *voters, uint32_t node_id)
 	size_t at = place_of(voters, node_id);
 
 	return at < voters->count && voters->voter[at].node_id == node_id ? &voters->voter[at]
-	    : NULL;
+	    : nullptr;
 }
 
 void
@@ -59,7 +59,7 @@ vq_voter_set(struct vq_voters *voters, uint32_t node_id, uint32_t votes)
 {
 	size_t at = place_of(voters, node_id);
 
-	if (vq_voter_find(voters, node_id) == NULL) {
+	if (vq_voter_find(voters, node_id) == nullptr) {
 		cs_assert(voters->count < VQ_NODES_MAX);
 		memmove(&voters->voter[at + 1], &voters->voter[at],
 		    (voters->count++ - at) * sizeof voters->voter[0]);
@@ -72,7 +72,7 @@ vq_voter_remove(struct vq_voters *voters, uint32_t node_id)
 {
 	size_t at = place_of(voters, node_id);
 
-	if (vq_voter_find(voters, node_id) != NULL)
+	if (vq_voter_find(voters, node_id) != nullptr)
 		memmove(&voters->voter[at], &voters->voter[at + 1],
 		    (--voters->count - at) * sizeof voters->voter[0]);
 }
@@ -99,7 +99,7 @@ vq_file_votes(const struct vq_settings *settings, uint32_t node_id)
 {
 	const struct vq_voter *voter = vq_voter_find(&settings->nodes, node_id);
 
-	return voter != NULL ? voter->votes : settings->votes;
+	return voter != nullptr ? voter->votes : settings->votes;
 }
 
 /* With allow_downscale or expected_votes_tracking, the number in the file is only a lower limit. */
@@ -123,7 +123,7 @@ vq_tie_node(const struct vq_settings *settings, const struct vq_voters *among)
 	if (settings->tie != VQ_TIE_LIST)
 		return among->voter[settings->tie == VQ_TIE_LOWEST ? 0 : among->count - 1].node_id;
 	for (size_t i = 0; i < settings->tie_count; i++) {
-		if (vq_voter_find(among, settings->tie_list[i]) != NULL)
+		if (vq_voter_find(among, settings->tie_list[i]) != nullptr)
 			return settings->tie_list[i];
 	}
 	return 0;
@@ -208,7 +208,7 @@ witness_judge(const struct vq_keys *keys, const struct vq_settings *s, struct wi
 	if (!keys->has_witness || len != 16
 	    || strspn(keys->witness_id, "0123456789abcdefABCDEF") != len)
 		return VQ_WITNESS_BAD_ID;
-	head->id = strtoull(keys->witness_id, NULL, 16);
+	head->id = strtoull(keys->witness_id, nullptr, 16);
 	for (; head->count < s->nodes.count && head->count < WITNESS_NODES_MAX; head->count++) {
 		head->node_id[head->count] = s->nodes.voter[head->count].node_id;
 		votes_fit &= s->nodes.voter[head->count].votes == 1;
@@ -227,7 +227,7 @@ witness_judge(const struct vq_keys *keys, const struct vq_settings *s, struct wi
 static void
 witness_read(const struct vq_keys *keys, struct vq_settings *s)
 {
-	struct witness_head head = { 0 };
+	struct witness_head head = {};
 
 	s->witness_timeout_ns = MS_NS * number_or(keys->number[VQ_KEY_WITNESS_TIMEOUT], 3000);
 	if (s->witness_timeout_ns < SEC_NS)	/* A half reads twice in that time. */
@@ -328,7 +328,7 @@ vq_settings_make(const struct vq_keys *keys, struct vq_settings *ret_settings)
 	for (size_t i = 0; i < keys->node_count; i++) {
 		const uint32_t node_id = keys->node[i].node_id;
 
-		if (node_id != 0 && vq_voter_find(&s.nodes, node_id) == NULL)
+		if (node_id != 0 && vq_voter_find(&s.nodes, node_id) == nullptr)
 			vq_voter_set(&s.nodes, node_id, votes_or(keys->node[i].votes, s.votes));
 	}
 	if (s.nodes.count == 0 && s.least_votes == 0)

@@ -6,7 +6,6 @@
  */
 #ifndef BASE_VOTES_H
 #define BASE_VOTES_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -68,7 +68,7 @@ witness_head_encode(const struct witness_head *head, uint8_t data[WITNESS_DATA_B
 bool
 witness_head_decode(const uint8_t data[WITNESS_DATA_BYTES], struct witness_head *ret_head)
 {
-	struct witness_head head = { 0 };
+	struct witness_head head = {};
 	struct buf_reader in;
 
 	if (!block_open(data, 0, &in, &head.id))
@@ -119,7 +119,7 @@ bool
 witness_highest(const struct witness_head *head, const uint8_t *blocks, uint32_t first,
     uint32_t count, struct witness_entry *ret_top)
 {
-	struct witness_entry top = { 0 }, entry;
+	struct witness_entry top = {}, entry;
 
 	for (uint32_t block = WITNESS_BLOCKS(first); block
 	    < WITNESS_BLOCKS(first + count); block++) {

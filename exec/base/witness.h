@@ -12,7 +12,6 @@
  */
 #ifndef BASE_WITNESS_H
 #define BASE_WITNESS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
  */
 #ifndef BASE_WITNESS_PATH_H
 #define BASE_WITNESS_PATH_H
-#include <stdbool.h>
 #include <string.h>
 
 #define WITNESS_PATH_BYTES	256u
@@ -26,9 +25,10 @@ witness_path_fault(const char *path)
 	if (strlen(path) >= WITNESS_PATH_BYTES)
 		return "has more than 255 characters";
 	for (const char *at = path; *at != '\0'; at++) {
-		if ((unsigned char) *at <= ' ' || strchr("{}#\177", *at) != NULL)
+		if ((unsigned char) *at <= ' ' || strchr("{}#\177", *at) != nullptr)
 			return "has a blank, a brace, a # or a control character";
 	}
-	return witness_path_is_proxmox(path) ? "is in /etc/pve, which needs quorum itself" : NULL;
+	return witness_path_is_proxmox(path)
+	    ? "is in /etc/pve, which needs quorum itself" : nullptr;
 }
 #endif

@@ -94,7 +94,7 @@ prefix_cut(char *text, bool network, const char **ret_why)
 	unsigned int bits;
 	uint64_t prefix;
 
-	if (slash == NULL)
+	if (slash == nullptr)
 		return 0;
 	*slash = '\0';
 	bits = address_parse(text, bytes);
@@ -114,7 +114,7 @@ config_address_read(char text[static CONFIG_TEXT_MAX], bool network, const char 
 	struct in_addr v4;
 	uint8_t bytes[16];
 
-	*ret_why = NULL;
+	*ret_why = nullptr;
 	if (config_address_is_archaic(text) && inet_aton(text, &v4) != 0) {
 		(void) inet_ntop(AF_INET, &v4, text, INET_ADDRSTRLEN);
 		*ret_why = "a leading zero means an octal number, and missing numbers are zeros";
@@ -132,10 +132,10 @@ config_address_read(char text[static CONFIG_TEXT_MAX], bool network, const char 
 		return -EINVAL;
 	if (address_parse(text, bytes) > 0 || is_name(text))
 		return 0;
-	if (strspn(text, "0123456789.") == strlen(text) && strchr(text, '.') != NULL)
+	if (strspn(text, "0123456789.") == strlen(text) && strchr(text, '.') != nullptr)
 		*ret_why = " (four numbers from 0 to 255, without leading zeros)";
 	len = strcspn(text, ":");
-	if (len > 0 && text[len] != '\0' && strchr(text + len + 1, ':') == NULL)
+	if (len > 0 && text[len] != '\0' && strchr(text + len + 1, ':') == nullptr)
 		*ret_why = " (its port has a key of its own)";
 	return -EINVAL;
 }
@@ -145,7 +145,7 @@ config_address_family(const char *text)
 {
 	struct in_addr v4;
 
-	if (strchr(text, ':') != NULL)
+	if (strchr(text, ':') != nullptr)
 		return AF_INET6;
 	return inet_pton(AF_INET, text, &v4) == 1 ? AF_INET : AF_UNSPEC;
 }

@@ -17,12 +17,12 @@ config_change_row(const char *key)
 	const char *dot = strrchr(key, '.'), *section_end = dot;
 	char section[CONFIG_PATH_MAX];
 
-	if (dot == NULL)
-		return NULL;
+	if (dot == nullptr)
+		return nullptr;
 	if (text_starts(key, "uidgid.config."))	/* "uidgid.config.uid.1000" */
 		return config_key_find("uidgid",
 		    text_starts(key, "uidgid.config.gid.") ? "gid" : "uid");
-	if (text_starts(key, "totem.interface.") && strstr(key, ".member.") != NULL)
+	if (text_starts(key, "totem.interface.") && strstr(key, ".member.") != nullptr)
 		return config_key_find("totem.interface.member", "memberaddr");
 	for (size_t i = 0; i < sizeof numbered / sizeof numbered[0]; i++)
 		if (text_starts(key, numbered[i]))
@@ -39,7 +39,7 @@ config_change_name(const struct config_key *row, uint32_t link, char key[CONFIG_
 		return link < CONFIG_LINKS_MAX;
 	}
 	(void) snprintf(key, CONFIG_NAME_MAX + 1, "%s.%s", row->section, row->key);
-	return link == 0 && strchr(row->section, '.') == NULL;
+	return link == 0 && strchr(row->section, '.') == nullptr;
 }
 
 static bool
@@ -54,7 +54,8 @@ field_equal(const struct config_key *row, const void *now, const void *next)
 uint32_t
 config_change_link(const char *key)
 {
-	return (uint32_t) (strtoul(key + strlen("totem.interface."), NULL, 10) % CONFIG_LINKS_MAX);
+	return (uint32_t) (strtoul(key + strlen("totem.interface."), nullptr,
+	    10) % CONFIG_LINKS_MAX);
 }
 
 /* Without a node list, the nodes find each other only through the settings of their links. */
@@ -90,7 +91,7 @@ addresses_fit(const struct config *config, uint64_t ip_version)
 	for (size_t i = 0; i < config->node_count * CONFIG_LINKS_MAX; i++) {
 		const struct config_node *node = &config->nodes[i / CONFIG_LINKS_MAX];
 		const char *text = node->address[i % CONFIG_LINKS_MAX];
-		const bool v6 = strchr(text, ':') != NULL;
+		const bool v6 = strchr(text, ':') != nullptr;
 
 		if (text[0] != '\0' && (ip_version == (v6 ? CONFIG_IP_4 : CONFIG_IP_6)
 		    || (!v6 && text[strspn(text, "0123456789.")] != '\0')))
@@ -120,7 +121,7 @@ config_change_needs(const struct config_change *change, const struct config *now
 	if (text_starts(change->key, "nodelist.node.")
 	    && (now->node_count == 0) != (next->node_count == 0))
 		return CONFIG_NEEDS_STOP;
-	if (row == NULL || !restarts(row, change, now, next))
+	if (row == nullptr || !restarts(row, change, now, next))
 		return CONFIG_NEEDS_RELOAD;
 	/* These two block a reload only if addresses depend on them. */
 	if ((strcmp(row->key, "cluster_name") == 0 && !name_is_address(now))
@@ -137,7 +138,7 @@ config_change_is_common(const char *key)
 
 	if (text_starts(key, "quorum.device."))
 		return !text_starts(key, "quorum.device.heuristics.");
-	return row != NULL && (row->is & CONFIG_COMMON) != 0;
+	return row != nullptr && (row->is & CONFIG_COMMON) != 0;
 }
 
 void

@@ -15,11 +15,11 @@ static const struct config_key *
 followed_row(const char *key)
 {
 	const bool is_tracked = text_starts(key, "totem.") || text_starts(key, "logging.");
-	const struct config_key *row = is_tracked ? config_change_row(key) : NULL;
+	const struct config_key *row = is_tracked ? config_change_row(key) : nullptr;
 
-	if (row == NULL)
-		return NULL;
-	return (row->is & CONFIG_RELOAD) != 0 && row->effect == CONFIG_USED ? row : NULL;
+	if (row == nullptr)
+		return nullptr;
+	return (row->is & CONFIG_RELOAD) != 0 && row->effect == CONFIG_USED ? row : nullptr;
 }
 
 static void
@@ -32,7 +32,7 @@ value_read(const struct config_key *row, const char *value, const char *source,
 	struct config *config = calloc(1, sizeof *config);
 	void *base = config;
 
-	if (config == NULL)
+	if (config == nullptr)
 		return;
 	if (row->scope == CONFIG_SCOPE_LINK)
 		base = &config->link[0];
@@ -51,7 +51,7 @@ config_change_value_check(const char *key, const char *value, const char *source
 	enum config_objection objection = CONFIG_OBJECTION_NONE;
 	struct config_reports reports;
 
-	if (row == NULL || config_reports_init(&reports) < 0)
+	if (row == nullptr || config_reports_init(&reports) < 0)
 		return objection;
 	value_read(row, value, source, &reports);
 	for (size_t i = 0; i < reports.count && objection != CONFIG_OBJECTION_ERROR; i++) {

@@ -71,7 +71,7 @@ node_begin(struct reading *in, unsigned int line, bool member)
 	if (config->node_count == CONFIG_NODES_MAX) {
 		config_report(in->reports, CONFIG_ERROR, in->file, line,
 		    "nodelist.node: more than %u nodes", CONFIG_NODES_MAX);
-		return NULL;
+		return nullptr;
 	}
 	node = &config->nodes[config->node_count++];
 	scope_init(CONFIG_SCOPE_NODE, node);
@@ -81,7 +81,7 @@ node_begin(struct reading *in, unsigned int line, bool member)
 	node->section_index = node->position;
 	if (!member)
 		node->section_line = in->nodelist_line;
-	else if (in->link != NULL)
+	else if (in->link != nullptr)
 		node->section_line = in->link->line;
 	return node;
 }
@@ -95,7 +95,7 @@ link_begin(struct reading *in, unsigned int line)
 	if (config->section_count == CONFIG_SECTIONS_MAX) {
 		config_report(in->reports, CONFIG_ERROR, in->file, line,
 		    "totem.interface: more than %u sections", CONFIG_SECTIONS_MAX);
-		return NULL;
+		return nullptr;
 	}
 	link = &config->sections[config->section_count];
 	scope_init(CONFIG_SCOPE_LINK, link);
@@ -125,7 +125,7 @@ subsys_begin(struct reading *in, unsigned int line)
 	if (config->subsys_count == CONFIG_SUBSYS_MAX) {
 		config_tolerate(in->reports, in->file, line, "logging.logger_subsys: this section "
 		    "has no effect, because only %u are read", CONFIG_SUBSYS_MAX);
-		return NULL;
+		return nullptr;
 	}
 	log = &config->subsys[config->subsys_count++];
 	config_log_unset(log);
@@ -170,7 +170,7 @@ section_unknown(struct reading *in, const char *section, unsigned int line)
 	const char *dot = strrchr(section, '.');
 	char near[CONFIG_TEXT_MAX], name[CONFIG_PATH_MAX];
 
-	if (dot != NULL && config_section_known(config_section_name(dot + 1, name)))
+	if (dot != nullptr && config_section_known(config_section_name(dot + 1, name)))
 		config_report(in->reports, CONFIG_WARNING, in->file, line,
 		    "unknown section %s is ignored; %s stands in no other section: a '}' may be "
 		    "missing before it", section, dot + 1);
@@ -188,7 +188,8 @@ section_begin(struct reading *in, const char *section, unsigned int line)
 	const struct config_foreign *foreign = config_foreign_find(section);
 
 	in->unknown[0] = '\0';
-	if (in->config->was_read && strcmp(section, "uidgid") != 0 && strchr(section, '.') == NULL)
+	if (in->config->was_read && strcmp(section, "uidgid") != 0
+	    && strchr(section, '.') == nullptr)
 		config_report(in->reports, CONFIG_WARNING, in->file, line, "section %s belongs "
 		    "into corosync.conf: here, reloads and programs do not see its keys", section);
 	if (strcmp(section, "nodelist.node") == 0 || strcmp(section, "totem.interface.member") == 0
@@ -210,8 +211,8 @@ section_begin(struct reading *in, const char *section, unsigned int line)
 	else if (strcmp(section, "uidgid") == 0)
 		uidgid_begin(in);
 
-	if (foreign != NULL) {
-		if (foreign->what != NULL && strcmp(section, foreign->section) == 0)
+	if (foreign != nullptr) {
+		if (foreign->what != nullptr && strcmp(section, foreign->section) == 0)
 			config_report(in->reports, CONFIG_NOTE, in->file, line,
 			    "section %s has no effect: %s", section, foreign->what);
 		return;
@@ -227,11 +228,12 @@ static const char *
 clear_text(const char *section, const char *key)
 {
 	static const char *const words[] = { "crypt", "cipher", "cypher", "auth", "secur" };
-	const struct config_key *meant = section == NULL ? NULL : config_key_find(section, key);
-	bool seals = meant != NULL && meant->effect == CONFIG_SEALING;
+	const struct config_key *meant = section == nullptr
+	    ? nullptr : config_key_find(section, key);
+	bool seals = meant != nullptr && meant->effect == CONFIG_SEALING;
 
-	for (size_t i = 0; meant == NULL && i < sizeof words / sizeof words[0]; i++)
-		seals = seals || strcasestr(key, words[i]) != NULL;
+	for (size_t i = 0; meant == nullptr && i < sizeof words / sizeof words[0]; i++)
+		seals = seals || strcasestr(key, words[i]) != nullptr;
 	return seals ? ", so it encrypts nothing" : "";
 }
 
@@ -241,7 +243,7 @@ key_unknown(struct reading *in, const struct config_event *event)
 	const char *dot = event->section[0] != '\0' ? "." : "";
 	const char *near = config_key_near(event->section, event->key), *home;
 
-	if (near != NULL) {
+	if (near != nullptr) {
 		config_report(in->reports, CONFIG_WARNING, in->file, event->line,
 		    "unknown key %s%s%s is ignored%s; the nearest known one is %s",
 		    event->section, dot, event->key, clear_text(event->section, near), near);
@@ -251,8 +253,8 @@ key_unknown(struct reading *in, const struct config_event *event)
 	config_report(in->reports, CONFIG_WARNING, in->file, event->line,
 	    "unknown key %s%s%s is ignored%s%s%s", event->section, dot, event->key,
 	    clear_text(home, event->key),
-	    home != NULL ? "; a key of that name belongs into section " : "",
-	    home != NULL ? home : "");
+	    home != nullptr ? "; a key of that name belongs into section " : "",
+	    home != nullptr ? home : "");
 }
 
 /* Where the key's struct begins, NULL when that section had no room (reported already). */
@@ -270,7 +272,7 @@ key_base(struct reading *in, const struct config_key *key)
 	case CONFIG_SCOPE_LOG:
 		return strcmp(key->section, "logging") == 0 ? &in->config->log : in->subsys;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Remember where a key is, and say so when there was one like it: the last one counts. */
@@ -301,47 +303,48 @@ on_event(void *host, const struct config_event *event)
 	plain.section = config_section_name(event->section, name);
 	if (unknown_len > 0 && strncmp(plain.section, in->unknown, unknown_len) == 0
 	    && (plain.section[unknown_len] == '.'
-	    || (plain.section[unknown_len] == '\0' && event->key != NULL)))
+	    || (plain.section[unknown_len] == '\0' && event->key != nullptr)))
 		return 0;
-	if (event->key == NULL) {
+	if (event->key == nullptr) {
 		section_begin(in, plain.section, event->line);
 		return 0;
 	}
 	if (event->had_controls)
 		config_tolerate(in->reports, in->file, event->line, "the value of %s has a control "
 		    "character, which is read as '?'", event->key);
-	if (config_foreign_find(plain.section) != NULL) {
+	if (config_foreign_find(plain.section) != nullptr) {
 		if (strcmp(plain.section, "quorum.device") == 0)
 			config_number_check(plain.section, plain.key, &plain, in->file,
 			    in->reports);
 		return 0;
 	}
 	key = config_key_find(plain.section, event->key);
-	if (key == NULL && plain.section[0] == '\0' && config_foreign_find(event->key) != NULL) {
+	if (key == nullptr && plain.section[0] == '\0'
+	    && config_foreign_find(event->key) != nullptr) {
 		config_report(in->reports, CONFIG_NOTE, in->file, event->line,
 		    "%s has no effect: %s", event->key, config_foreign_find(event->key)->what);
 		return 0;
 	}
-	if (key == NULL) {
+	if (key == nullptr) {
 		key_unknown(in, &plain);
 		return 0;
 	}
 	key_line_note(in, key, &plain);
-	if (in->subsys != NULL && strcmp(plain.section, "logging.logger_subsys") == 0
+	if (in->subsys != nullptr && strcmp(plain.section, "logging.logger_subsys") == 0
 	    && strcmp(key->key, "subsys") == 0) {
 		in->subsys->line = plain.line;
 		in->subsys->has_subsys_line = true;
 	}
 	if (key == config_key_find("logging", "logfile"))
 		in->config->log.has_logfile_line = true;
-	if (in->link != NULL && strcmp(key->section, "totem.interface") == 0)
-		in->link->has_settings |= strstr(key->key, "number") == NULL;
+	if (in->link != nullptr && strcmp(key->section, "totem.interface") == 0)
+		in->link->has_settings |= strstr(key->key, "number") == nullptr;
 	base = key_base(in, key);
-	if (base != NULL)
+	if (base != nullptr)
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);
 	if (strcmp(key->section, "uidgid") == 0)
 		rights_apply(in);
-	if (key->scope == CONFIG_SCOPE_NODE && base != NULL) {
+	if (key->scope == CONFIG_SCOPE_NODE && base != nullptr) {
 		in->node->refused |= in->reports->error_count > error_count;
 		in->node->has_address_line |= key->type == CONFIG_ADDRESS;
 	}
@@ -381,7 +384,7 @@ file_read(const char *path, char **ret_text, size_t *ret_len)
 	if (fd < 0)
 		return -errno;
 	text = malloc(CONFIG_FILE_BYTES_MAX + 1);
-	r = text == NULL ? -ENOMEM : 0;
+	r = text == nullptr ? -ENOMEM : 0;
 	while (r == 0 && (n = read(fd, text + len, CONFIG_FILE_BYTES_MAX + 1 - len)) != 0) {
 		len += n > 0 ? (size_t) n : 0;
 		r = n < 0 ? -errno : len > CONFIG_FILE_BYTES_MAX ? -EFBIG : 0;
@@ -426,11 +429,11 @@ uidgid_load(struct config *config, const char *file, struct config_reports *repo
 	DIR *dir;
 
 	(void) snprintf(dir_path, sizeof dir_path, "%.*suidgid.d",
-	    slash != NULL ? (int) (slash - file + 1) : 0, file);
+	    slash != nullptr ? (int) (slash - file + 1) : 0, file);
 	dir = opendir(dir_path);
-	if (dir == NULL)
+	if (dir == nullptr)
 		return;		/* there need not be one */
-	while ((entry = readdir(dir)) != NULL) {
+	while ((entry = readdir(dir)) != nullptr) {
 		char *text;
 		size_t len;
 		int r;
@@ -460,7 +463,7 @@ config_load_text(struct config *config, const char *file, struct config_reports 
 	int r;
 
 	config_init(config);
-	*ret_text = NULL;
+	*ret_text = nullptr;
 	r = file_read(file, ret_text, ret_len);
 	if (r < 0) {
 		config_report(reports, CONFIG_ERROR, file, 0, "cannot be read: %s%s", strerror(-r),

@@ -26,7 +26,7 @@ directory_check(const char *path, char at[CONFIG_TEXT_MAX])
 		if (errno != ENOENT && errno != ENOTDIR)
 			return -errno;
 		slash = strrchr(at, '/');
-		if (slash == NULL)
+		if (slash == nullptr)
 			(void) snprintf(at, CONFIG_TEXT_MAX, ".");
 		else
 			slash[slash == at ? 1 : 0] = '\0';

@@ -216,14 +216,14 @@ bool
 config_is_on_proxmox(void)
 {
 	DIR *directory = opendir("/etc");
-	const struct dirent *entry = NULL;
+	const struct dirent *entry = nullptr;
 
-	if (directory == NULL)
+	if (directory == nullptr)
 		return false;
-	while ((entry = readdir(directory)) != NULL && strcmp(entry->d_name, "pve") != 0)
+	while ((entry = readdir(directory)) != nullptr && strcmp(entry->d_name, "pve") != 0)
 		;
 	(void) closedir(directory);
-	return entry != NULL;
+	return entry != nullptr;
 }
 
 void

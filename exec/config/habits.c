@@ -16,7 +16,7 @@ config_habit_note(struct config *config, enum config_habit habit, unsigned int l
 {
 	struct config_habit_lines *lines;
 
-	if (config == NULL)
+	if (config == nullptr)
 		return;
 	lines = &config->habits[habit];
 	if (lines->count < CONFIG_HABIT_LINES_MAX)
@@ -58,7 +58,7 @@ config_value_plain(struct config *config, enum config_type type, const struct co
 
 	(void) snprintf(to, CONFIG_LINE_MAX + 1, "%s", event->value);
 	comment = strchr(to, '#');
-	if (type != CONFIG_TEXT && comment != NULL) {
+	if (type != CONFIG_TEXT && comment != nullptr) {
 		*comment = '\0';
 		config_habit_note(config, CONFIG_HABIT_COMMENT, event->line);
 	}
@@ -69,7 +69,7 @@ config_value_plain(struct config *config, enum config_type type, const struct co
 		text = config_trim(text);
 	}
 	inner = config_unquote(text);
-	if (inner == NULL)
+	if (inner == nullptr)
 		return text;
 	config_habit_note(config, CONFIG_HABIT_QUOTES, event->line);
 	return inner;

@@ -32,7 +32,7 @@ width_of(const char *section, const char *key)
 		if (strcmp(number->section, section) == 0 && strcmp(number->key, key) == 0)
 			return number->width;
 	}
-	return known != NULL ? known->width : CONFIG_STRING;
+	return known != nullptr ? known->width : CONFIG_STRING;
 }
 
 /* A number as people write it: also with its unit, or as a word.  False: it is none. */
@@ -70,7 +70,8 @@ config_number_check(const char *section, const char *key, const struct config_ev
 	uint64_t number;
 
 	if (width != CONFIG_STRING
-	    && !number_read(config_value_plain(NULL, CONFIG_COUNT, event, plain), width, &number))
+	    && !number_read(config_value_plain(nullptr, CONFIG_COUNT, event, plain), width,
+	    &number))
 		config_report(reports, CONFIG_WARNING, file, event->line, "%s.%s: '%.100s' is not "
 		    "a number, so the line has no effect", section, key, event->value);
 }
@@ -93,7 +94,7 @@ node_at(const struct config *config, size_t section_index)
 		if (!config->nodes[i].member && config->nodes[i].section_index == section_index)
 			return &config->nodes[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The id that the last node has, once.  Without one in the file it is made from the address, and
@@ -101,11 +102,11 @@ node_at(const struct config *config, size_t section_index)
 static int
 node_id_tell(struct walk *walk)
 {
-	const struct config_node *node = walk->node_count == 0 || walk->node_id_told ? NULL
+	const struct config_node *node = walk->node_count == 0 || walk->node_id_told ? nullptr
 	    : node_at(walk->config, walk->node_count - 1);
 	char key[CONFIG_NAME_MAX];
 
-	if (node == NULL || node->node_id == CONFIG_UNSET)
+	if (node == nullptr || node->node_id == CONFIG_UNSET)
 		return 0;
 	walk->node_id_told = true;
 	(void) snprintf(key, sizeof key, "nodelist.node.%u.nodeid", node->position);
@@ -142,7 +143,7 @@ name_make(const struct walk *walk, const char *section, const char *key, char *r
 	if (strcmp(section, "nodelist.node") == 0) {
 		const struct config_node *node = node_at(config, walk->node_count - 1);
 
-		if (node == NULL)
+		if (node == nullptr)
 			return false;
 		len = snprintf(ret_name, size, "%s.%u.%s", section, node->position, key);
 	} else if (strncmp(section, "totem.interface", 15) == 0
@@ -177,7 +178,7 @@ name_make(const struct walk *walk, const char *section, const char *key, char *r
 static enum config_type
 type_of(const struct config_key *known, enum config_width width)
 {
-	if (known != NULL && known->effect == CONFIG_USED)
+	if (known != nullptr && known->effect == CONFIG_USED)
 		return known->type;
 	return width == CONFIG_STRING ? CONFIG_WORD : CONFIG_COUNT;
 }
@@ -210,16 +211,16 @@ key_tell(const struct walk *walk, const char *name, enum config_width width,
 	const char *why;
 
 	/* Text that nobody here reads stays as it is. */
-	if (known == NULL && width == CONFIG_STRING)
+	if (known == nullptr && width == CONFIG_STRING)
 		return walk->on_item(walk->host, &item);
-	item.text = config_value_plain(NULL, type, event, plain);
-	if (item.text[0] == '\0' && known != NULL && is_omitted_if_empty(known))
+	item.text = config_value_plain(nullptr, type, event, plain);
+	if (item.text[0] == '\0' && known != nullptr && is_omitted_if_empty(known))
 		return 0;
 	(void) snprintf(changed, sizeof changed, "%s", item.text);
 	if (width != CONFIG_STRING) {
 		if (!number_read(changed, width, &item.number))
 			item.width = CONFIG_STRING;
-		else if (known != NULL && config_means_default(known, item.number))
+		else if (known != nullptr && config_means_default(known, item.number))
 			return default_tell(walk, name, known);
 	} else if ((type == CONFIG_ADDRESS || type == CONFIG_NETWORK)
 	    && config_address_read(changed, type == CONFIG_NETWORK, &why) == 0) {
@@ -237,10 +238,10 @@ on_event(void *host, const struct config_event *event)
 	const struct config_key *known;
 	struct config_event plain = *event;
 
-	if (event->key == NULL)
+	if (event->key == nullptr)
 		return section_begin(walk, section);
 	known = config_key_find(section, event->key);
-	if (known != NULL)
+	if (known != nullptr)
 		plain.key = known->key;
 	if (strcmp(section, "nodelist.node") == 0 && strcmp(plain.key, "nodeid") == 0)
 		return node_id_tell(walk);

@@ -7,7 +7,6 @@
  */
 #ifndef CONFIG_KEYS_H
 #define CONFIG_KEYS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -97,7 +97,7 @@ config_link_fault_new(const struct config *now, const struct config *next,
 				return fault_text(reports, node->fault[link]);
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* --- the sections ---------------------------------------------------------------------------- */
@@ -193,7 +193,7 @@ member_find(struct config *config, unsigned int position)
 		if (node->section_line == config->link[0].line && node->position == position)
 			return node;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The section of each link lists the same nodes in the same order. */
@@ -203,7 +203,7 @@ members_join(const struct checking *c)
 	struct config *config = c->config;
 	size_t count = 0;
 
-	if (has_node_list(config) || member_find(config, 0) == NULL)
+	if (has_node_list(config) || member_find(config, 0) == nullptr)
 		return;
 	for (uint32_t link = 1; link < CONFIG_LINKS_MAX; link++) {
 		for (size_t i = 0; i < config->node_count; i++) {
@@ -212,7 +212,7 @@ members_join(const struct checking *c)
 
 			if (member->section_line != config->link[link].line)
 				continue;
-			if (node != NULL)
+			if (node != nullptr)
 				memcpy(node->address[link], member->address[0], CONFIG_TEXT_MAX);
 			else
 				config_report(c->reports, CONFIG_WARNING, c->file, member->line,
@@ -300,9 +300,9 @@ static void
 multicast_keys_note(const struct checking *c, const struct config_link *link)
 {
 	const char *key = link->multicast[0] != '\0' ? "mcastaddr" : link->broadcast ? "broadcast"
-	    : link->ttl != CONFIG_UNSET ? "ttl" : NULL;
+	    : link->ttl != CONFIG_UNSET ? "ttl" : nullptr;
 
-	if (key != NULL)
+	if (key != nullptr)
 		config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface.%s "
 		    "has no effect: it is for multicast, transport udp", key);
 }
@@ -432,7 +432,7 @@ address_fits(const struct checking *c, struct config_node *node, uint32_t link, 
 
 	if (config_address_read(text, /* network= */ false, &hint) < 0) {
 		address_warn(c, node, link, "'%.100s' is not allowed; allowed: an IPv4 or IPv6 "
-		    "address or a name%s", text, hint != NULL ? hint : "");
+		    "address or a name%s", text, hint != nullptr ? hint : "");
 		return false;
 	}
 	if (config_address_is_no_host(text)) {
@@ -445,7 +445,7 @@ address_fits(const struct checking *c, struct config_node *node, uint32_t link, 
 		return false;
 	}
 	family = config_address_family(text);
-	if (family != AF_UNSPEC && *first == NULL)
+	if (family != AF_UNSPEC && *first == nullptr)
 		*first = text;
 	if (family == AF_UNSPEC || family == config_address_family(*first))
 		return true;
@@ -490,7 +490,7 @@ addresses_check(const struct checking *c, uint32_t link)
 {
 	struct config *config = c->config;
 	bool drop[CONFIG_NODES_MAX] = { false };
-	const char *first = NULL;
+	const char *first = nullptr;
 
 	for (size_t i = 0; i < config->node_count; i++) {
 		struct config_node *node = &config->nodes[i];

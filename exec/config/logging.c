@@ -42,8 +42,8 @@ subsystem_check(const struct config_log *log, const char *file, struct config_re
 	near = config_name_near(upper, subsystems, count);
 	config_report(reports, CONFIG_WARNING, file, log->line,
 	    "logging.logger_subsys.subsys: unknown subsystem '%.100s' has no effect, unless an "
-	    "engine brings it%s%s", log->subsys, near != NULL ? "; the nearest known one is " : "",
-	    near != NULL ? near : "");
+	    "engine brings it%s%s", log->subsys,
+	    near != nullptr ? "; the nearest known one is " : "", near != nullptr ? near : "");
 }
 
 void
@@ -85,7 +85,7 @@ directory_check(const char *path, char dir[CONFIG_TEXT_MAX])
 	const char *slash = strrchr(path, '/');
 	struct stat st;
 
-	if (slash == NULL)
+	if (slash == nullptr)
 		(void) snprintf(dir, CONFIG_TEXT_MAX, ".");
 	else
 		(void) snprintf(dir, CONFIG_TEXT_MAX, "%.*s",

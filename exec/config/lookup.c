@@ -45,7 +45,7 @@ config_section_name(const char *section, char to[CONFIG_PATH_MAX])
 	for (; *rest != '\0' && len + 1 < CONFIG_PATH_MAX; rest++)
 		to[len++] = (char) tolower((unsigned char) *rest);
 	to[len] = '\0';
-	return config_section_known(to) || config_foreign_find(to) != NULL ? to : section;
+	return config_section_known(to) || config_foreign_find(to) != nullptr ? to : section;
 }
 
 const struct config_key *
@@ -56,7 +56,7 @@ config_key_find(const char *section, const char *key)
 		    && strcasecmp(config_keys[i].key, key) == 0)
 			return &config_keys[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 uint64_t
@@ -80,7 +80,7 @@ config_key_line(const struct config *config, const char *section, const char *ke
 {
 	const struct config_key *found = config_key_find(section, key);
 
-	cs_assert(found != NULL);
+	cs_assert(found != nullptr);
 	return config->key_line[found - config_keys];
 }
 
@@ -111,7 +111,7 @@ config_foreign_find(const char *section)
 		if (below(section, config_foreign[i].section))
 			return &config_foreign[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Edit distance (insert, delete, replace, and swap of two neighbours, which typing often does):
@@ -159,7 +159,7 @@ distance_max(const char *name)
 const char *
 config_key_near(const char *section, const char *key)
 {
-	const char *names[CONFIG_KEYS_MAX] = { NULL };
+	const char *names[CONFIG_KEYS_MAX] = { nullptr };
 	size_t count = 0;
 
 	for (size_t i = 0; i < config_key_count; i++)
@@ -171,7 +171,7 @@ config_key_near(const char *section, const char *key)
 const char *
 config_name_near(const char *name, const char *const *names, size_t count)
 {
-	const char *best = NULL;
+	const char *best = nullptr;
 	size_t best_distance = distance_max(name) + 1;
 
 	for (size_t i = 0; i < count; i++) {
@@ -192,7 +192,7 @@ config_key_home(const char *key)
 		if (strcasecmp(config_keys[i].key, key) == 0)
 			return config_keys[i].section;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The first `count` parts of a dotted name. */

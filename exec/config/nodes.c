@@ -27,7 +27,7 @@ node_id_derive(struct config *config, struct config_node *node, const char *file
 	node->node_id = 0;
 	if (node->refused)
 		return;
-	if (strchr(node->address[0], ':') != NULL || node->address[0][0] == '\0') {
+	if (strchr(node->address[0], ':') != nullptr || node->address[0][0] == '\0') {
 		config_report(reports, CONFIG_ERROR, file, node->line,
 		    "nodelist.node: nodeid is missing for '%s'; allowed: a number from 1 to "
 		    "4294967295 (only an IPv4 address%s can do without)", config_node_address(node),
@@ -47,17 +47,17 @@ node_id_derive(struct config *config, struct config_node *node, const char *file
 static void
 families_agree(const struct config *config, const char *file, struct config_reports *reports)
 {
-	const struct config_node *first = NULL;
+	const struct config_node *first = nullptr;
 
 	for (size_t i = 0; i < config->node_count; i++) {
 		const struct config_node *node = &config->nodes[i];
-		bool v6 = strchr(node->address[0], ':') != NULL;
+		bool v6 = strchr(node->address[0], ':') != nullptr;
 
 		if (config_address_family(node->address[0]) == AF_UNSPEC)
 			continue;
-		if (first == NULL)
+		if (first == nullptr)
 			first = node;
-		if (v6 == (strchr(first->address[0], ':') != NULL))
+		if (v6 == (strchr(first->address[0], ':') != nullptr))
 			continue;
 		config_report(reports, CONFIG_ERROR, file, node->line, "nodelist.node.ring0_addr: "
 		    "'%s' is an IPv%c address, but that of the node at line %u, '%s', is an IPv%c "
@@ -252,9 +252,9 @@ idle_sections_drop(struct config *config, const char *file, struct config_report
 		struct config_node *node = &config->nodes[i];
 		const char *cause = is_blank(node) ? "it has neither an address nor a nodeid"
 		    : is_repeated(config->nodes, count, node) ? "an earlier nodelist has that node"
-		    : NULL;
+		    : nullptr;
 
-		if (cause != NULL) {
+		if (cause != nullptr) {
 			config_tolerate(reports, file, node->line, "nodelist.node: this section "
 			    "has no effect, because %s", cause);
 			continue;

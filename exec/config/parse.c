@@ -4,7 +4,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -50,7 +49,7 @@ name_check(struct parser *p, const char *name, const char *what)
 	if (len > CONFIG_NAME_MAX)
 		return fail(p, "the name of this %s is longer than %u characters", what,
 		    CONFIG_NAME_MAX);
-	if (invalid != NULL)
+	if (invalid != nullptr)
 		return fail(p, "the name of this %s has the byte 0x%02X, which is not UTF-8; "
 		    "delete it", what, (unsigned char) *invalid);
 	for (size_t i = 0; i < len; i++) {
@@ -100,9 +99,9 @@ no_colon(struct parser *p, const char *text)
 	const size_t word_len = strcspn(text, " \t");
 	const char *advice = "";
 
-	if (strstr(text, "\xef\xbc\x9a") != NULL)		/* U+FF1A, of Chinese keyboards */
+	if (strstr(text, "\xef\xbc\x9a") != nullptr)		/* U+FF1A, of Chinese keyboards */
 		advice = "; its colon is not the one of ASCII";
-	else if (strchr(text, '=') != NULL || (isalpha((unsigned char) text[0])
+	else if (strchr(text, '=') != nullptr || (isalpha((unsigned char) text[0])
 	    && word_len < strlen(text)))
 		advice = "; a colon separates a key from its value";
 	return fail(p, "'%.*s%s' is neither 'key: value' nor 'section {' nor '}'%s",
@@ -118,7 +117,7 @@ key_take(struct parser *p, char *text)
 	bool is_nameless;
 	int r;
 
-	if (colon == NULL)
+	if (colon == nullptr)
 		return no_colon(p, text);
 	*colon = '\0';
 	event.key = config_trim(text);
@@ -189,13 +188,13 @@ opening_brace(char *text)
 {
 	char *mark = strpbrk(text, ":{"), *brace;
 
-	if (mark == NULL || *mark == '{')
+	if (mark == nullptr || *mark == '{')
 		return mark;
 	brace = blanks_skip(mark + 1);
 	if (*brace != '{')
-		return NULL;
+		return nullptr;
 	text = blanks_skip(brace + 1);
-	return ends_line(text) || begins_key(text) || begins_section(text) ? brace : NULL;
+	return ends_line(text) || begins_key(text) || begins_section(text) ? brace : nullptr;
 }
 
 /* In a section that is on one line, a value ends before ';', before '}' and before the next key. */
@@ -204,7 +203,7 @@ inner_value_end(char *text)
 {
 	char *at = strchr(text, ':');
 
-	if (at == NULL)
+	if (at == nullptr)
 		return text + strcspn(text, ";}");
 	for (at++; *at != '\0' && *at != ';' && *at != '}' && *at != '#'; at++) {
 		size_t len = config_blank_len(at);
@@ -233,7 +232,7 @@ ends_section(const char *text)
 {
 	size_t len = strlen(text);
 
-	if (len == 0 || text[len - 1] != '}' || strchr(text, '{') != NULL)
+	if (len == 0 || text[len - 1] != '}' || strchr(text, '{') != nullptr)
 		return false;
 	while (len > 0 && text[len - 1] == '}')
 		len--;
@@ -244,7 +243,7 @@ ends_section(const char *text)
 static int
 name_keep(struct parser *p, char *text)
 {
-	if (strlen(text) > CONFIG_NAME_MAX || strpbrk(text, "= \t") != NULL)
+	if (strlen(text) > CONFIG_NAME_MAX || strpbrk(text, "= \t") != nullptr)
 		return key_take(p, text);
 	(void) snprintf(p->name, sizeof p->name, "%s", text);
 	p->name_line = p->line;
@@ -288,14 +287,15 @@ line_parse(struct parser *p, char *line)
 		if (*text == '}') {
 			r = section_close(p);
 			text++;
-		} else if (brace != NULL) {
+		} else if (brace != nullptr) {
 			text[strcspn(text, ":{")] = '\0';
 			r = section_open(p, text);
 			text = brace + 1;
 		} else if (inner || ends_section(text)) {
 			r = inner_key_take(p, &text);
 		} else {
-			return strchr(text, ':') == NULL ? name_keep(p, text) : key_take(p, text);
+			return strchr(text, ':') == nullptr
+			    ? name_keep(p, text) : key_take(p, text);
 		}
 		inner = true;
 	}
@@ -311,7 +311,7 @@ config_parse(const char *bytes, size_t len, config_event_fn on_event, void *host
 	struct config_text text = { .at = bytes, .end = bytes + len };
 	int r;
 
-	cs_assert(on_event != NULL && ret_error != NULL);
+	cs_assert(on_event != nullptr && ret_error != nullptr);
 	if (config_text_lacks_line_feeds(bytes, len))
 		return fail(&p, "the lines end with CR only; save the file with LF or CR LF");
 	while ((r = config_text_line(&text, line)) != 0) {

@@ -16,7 +16,6 @@
  */
 #ifndef CONFIG_PARSE_H
 #define CONFIG_PARSE_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "exec/config/text.h"

@@ -15,16 +15,16 @@
 int
 config_reports_init(struct config_reports *reports)
 {
-	*reports = (struct config_reports) { 0 };
+	*reports = (struct config_reports) {};
 	reports->report = calloc(CONFIG_REPORTS_MAX, sizeof *reports->report);
-	return reports->report != NULL ? 0 : -ENOMEM;
+	return reports->report != nullptr ? 0 : -ENOMEM;
 }
 
 void
 config_reports_done(struct config_reports *reports)
 {
 	free(reports->report);
-	*reports = (struct config_reports) { 0 };
+	*reports = (struct config_reports) {};
 }
 
 /* The text quotes the file, which may hold anything, and terminals obey control characters. */
@@ -53,7 +53,7 @@ report_new(struct config_reports *reports, enum config_report_kind kind)
 		if (reports->report[i].kind != CONFIG_ERROR)
 			return &reports->report[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static void __attribute__((format(printf, 6, 0)))
@@ -63,10 +63,10 @@ report_add(struct config_reports *reports, enum config_report_kind kind, bool is
 	struct config_report *report;
 	struct text text;
 
-	cs_assert(reports->report != NULL);
+	cs_assert(reports->report != nullptr);
 	reports->error_count += kind == CONFIG_ERROR;
 	report = report_new(reports, kind);
-	if (report == NULL)
+	if (report == nullptr)
 		return;
 	report->kind = kind;
 	report->is_invalid = is_invalid;

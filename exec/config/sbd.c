@@ -58,9 +58,9 @@ sbd_watchdog_ms(const char *text)
 	value_find(text, "SBD_DEVICE=", device);
 	value_find(text, "SBD_OPTS=", options);
 	value_find(text, "SBD_WATCHDOG_TIMEOUT=", timeout);
-	if (strlen(device) > 1 || strstr(options, " -d") != NULL)
+	if (strlen(device) > 1 || strstr(options, " -d") != nullptr)
 		return 0;
-	for (const char *at = options; (at = strstr(at, " -1")) != NULL;)
+	for (const char *at = options; (at = strstr(at, " -1")) != nullptr;)
 		given = at += 3;
 	seconds = seconds_read(given, /* has_unit= */ given == timeout);
 	return seconds > UINT32_MAX / 1000 ? UINT32_MAX
@@ -76,15 +76,15 @@ sbd_disk_find(const char *text, char path[SBD_VALUE_BYTES])
 	value_find(text, "SBD_DEVICE=", device);
 	value_find(text, "SBD_OPTS=", options);
 	value_find(text, "SBD_PACEMAKER=", follows);
-	if (strlen(device) <= 1 && strstr(options, " -d") != NULL)
+	if (strlen(device) <= 1 && strstr(options, " -d") != nullptr)
 		at = strstr(options, " -d") + 3;
 	at += strspn(at, " \t;");
 	(void) snprintf(path, SBD_VALUE_BYTES, "%.*s", (int) strcspn(at, " \t;"), at);
 	if (path[0] == '\0')
 		return false;
-	if (strlen(follows) <= 1 || strstr(options, " -P") != NULL)
+	if (strlen(follows) <= 1 || strstr(options, " -P") != nullptr)
 		return true;
-	return strchr("yYtT1", follows[1]) != NULL || strncasecmp(follows, " on", 3) == 0;
+	return strchr("yYtT1", follows[1]) != nullptr || strncasecmp(follows, " on", 3) == 0;
 }
 
 static uint64_t

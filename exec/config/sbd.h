@@ -5,7 +5,6 @@
  */
 #ifndef CONFIG_SBD_H
 #define CONFIG_SBD_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SBD_VALUE_BYTES		512u

@@ -19,7 +19,7 @@
 #define TIMING(field) \
 	ROOT(timing_given[offsetof(struct totem_timing, field) / sizeof(uint32_t)]), \
 	.timing_offset = offsetof(struct totem_timing, field), \
-	.timing_bytes = sizeof ((struct totem_timing *) NULL)->field
+	.timing_bytes = sizeof ((struct totem_timing *) nullptr)->field
 
 /* Short names for enum config_property. */
 enum {
@@ -266,7 +266,7 @@ const struct config_key config_keys[] = {
 const size_t config_key_count = sizeof config_keys / sizeof config_keys[0];
 
 const struct config_foreign config_foreign[] = {
-	{ "quorum.device", NULL },	/* the quorum engine reads it */
+	{ "quorum.device", nullptr },	/* the quorum engine reads it */
 	{ "aisexec", "the service manager says who runs the daemon" },
 	{ "service", "the daemon loads all engines of its directory, and starts no programs" },
 	{ "compatibility", "there is one protocol" },

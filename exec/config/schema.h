@@ -7,7 +7,6 @@
  */
 #ifndef CONFIG_SCHEMA_H
 #define CONFIG_SCHEMA_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -24,7 +24,7 @@ static const struct word switches[] = {
 	{ "none", CONFIG_CIPHER_NONE }, { "0", CONFIG_CIPHER_NONE },
 	{ "false", CONFIG_CIPHER_NONE }, { "on", CONFIG_CIPHER_AES256 },
 	{ "yes", CONFIG_CIPHER_AES256 }, { "1", CONFIG_CIPHER_AES256 },
-	{ "true", CONFIG_CIPHER_AES256 }, { NULL, 0 },
+	{ "true", CONFIG_CIPHER_AES256 }, { nullptr, 0 },
 };
 #define OPENSSL_NAMES(mode)	{ "aes-128-" mode, CONFIG_CIPHER_AES128 }, \
 	{ "aes-192-" mode, CONFIG_CIPHER_AES192 }, { "aes-256-" mode, CONFIG_CIPHER_AES256 }
@@ -33,21 +33,21 @@ static const struct word ciphers[] = {
 	{ "no", CONFIG_CIPHER_NONE }, { "0", CONFIG_CIPHER_NONE }, { "false", CONFIG_CIPHER_NONE },
 	{ "aes128", CONFIG_CIPHER_AES128 }, { "aes192", CONFIG_CIPHER_AES192 },
 	{ "aes256", CONFIG_CIPHER_AES256 }, { "3des", CONFIG_CIPHER_AES128 },
-	OPENSSL_NAMES("cbc"), OPENSSL_NAMES("ctr"), OPENSSL_NAMES("gcm"), { NULL, 0 },
+	OPENSSL_NAMES("cbc"), OPENSSL_NAMES("ctr"), OPENSSL_NAMES("gcm"), { nullptr, 0 },
 };
 static const struct word hashes[] = {
 	{ "", CONFIG_CIPHER_UNSET }, { "none", CONFIG_CIPHER_NONE }, { "off", CONFIG_CIPHER_NONE },
 	{ "no", CONFIG_CIPHER_NONE }, { "0", CONFIG_CIPHER_NONE }, { "false", CONFIG_CIPHER_NONE },
 	{ "md5", CONFIG_CIPHER_AES256 }, { "sha1", CONFIG_CIPHER_AES256 },
 	{ "sha256", CONFIG_CIPHER_AES256 }, { "sha384", CONFIG_CIPHER_AES256 },
-	{ "sha512", CONFIG_CIPHER_AES256 }, { NULL, 0 },
+	{ "sha512", CONFIG_CIPHER_AES256 }, { nullptr, 0 },
 };
 
 /* Of crypto_type.  It asks for nothing, but what is no library may have been meant to. */
 static const struct word libraries[] = {
 	{ "", CONFIG_CIPHER_UNSET }, { "none", CONFIG_CIPHER_UNSET },
 	{ "off", CONFIG_CIPHER_UNSET }, { "no", CONFIG_CIPHER_UNSET },
-	{ "nss", CONFIG_CIPHER_NONE }, { "sober", CONFIG_CIPHER_NONE }, { NULL, 0 },
+	{ "nss", CONFIG_CIPHER_NONE }, { "sober", CONFIG_CIPHER_NONE }, { nullptr, 0 },
 };
 
 static const struct {
@@ -70,7 +70,7 @@ word_set(struct config *config, size_t row, const struct config_event *event, co
 {
 	uint8_t *at = (uint8_t *) &config->sealing + keys[row].offset;
 
-	for (const struct word *word = keys[row].words; word->text != NULL; word++) {
+	for (const struct word *word = keys[row].words; word->text != nullptr; word++) {
 		if (strcasecmp(value, word->text) != 0)
 			continue;
 		if (*at > CONFIG_CIPHER_NONE && word->asks <= CONFIG_CIPHER_NONE)
@@ -95,15 +95,15 @@ secret_set(struct config *config, const struct config_event *event)
 
 	(void) snprintf(text, sizeof text, "%s", event->value);
 	comment = strpbrk(text, " \t");
-	while (comment != NULL && comment[1] != '#')
+	while (comment != nullptr && comment[1] != '#')
 		comment = strpbrk(comment + 1, " \t");
-	if (comment != NULL) {
+	if (comment != nullptr) {
 		*comment = '\0';
 		config_habit_note(config, CONFIG_HABIT_COMMENT, event->line);
 	}
 	plain.value = config_trim(text);
 	(void) snprintf(config->sealing.key, sizeof config->sealing.key, "%s",
-	    config_value_plain(config, CONFIG_TEXT, &plain, (char [CONFIG_LINE_MAX + 1]) { 0 }));
+	    config_value_plain(config, CONFIG_TEXT, &plain, (char [CONFIG_LINE_MAX + 1]) {}));
 	explicit_bzero(text, sizeof text);
 }
 

@@ -45,7 +45,8 @@ config_text_lacks_line_feeds(const char *bytes, size_t len)
 {
 	while (len > 0 && is_line_end(bytes[len - 1]))
 		len--;
-	return len > 0 && memchr(bytes, '\n', len) == NULL && memchr(bytes, '\r', len) != NULL;
+	return len > 0 && memchr(bytes, '\n', len) == nullptr
+	    && memchr(bytes, '\r', len) != nullptr;
 }
 
 static bool
@@ -53,7 +54,7 @@ has_comment(const char *line)
 {
 	for (size_t blank_len; (blank_len = config_blank_len(line)) > 0;)
 		line += blank_len;
-	return line[0] == '#' || strstr(line, " #") != NULL || strstr(line, "\t#") != NULL;
+	return line[0] == '#' || strstr(line, " #") != nullptr || strstr(line, "\t#") != nullptr;
 }
 
 int
@@ -87,7 +88,7 @@ config_text_invalid(const char *text)
 		if (size == 0)
 			return text;
 	}
-	return NULL;
+	return nullptr;
 }
 
 size_t
@@ -153,7 +154,7 @@ config_unquote(char *text)
 	}
 	last_len = end_len(text, len, quotes, sizeof quotes / sizeof quotes[0]);
 	if (first_len == 0 || last_len == 0 || first_len + last_len > len)
-		return NULL;
+		return nullptr;
 	cs_assert(last_len <= len);
 	text[len - last_len] = '\0';
 	return config_trim(text + first_len);

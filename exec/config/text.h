@@ -6,7 +6,6 @@
  */
 #ifndef CONFIG_TEXT_H
 #define CONFIG_TEXT_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #define CONFIG_LINE_MAX		4608u	/* a key of the ring may have 4096 characters */

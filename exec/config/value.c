@@ -33,7 +33,7 @@ config_number(const char *text, uint64_t *ret_number)
 	if (len == 0 || digits[len] != '\0')
 		return -EINVAL;
 	errno = 0;
-	number = strtoull(digits, NULL, is_hex ? 16 : 10);
+	number = strtoull(digits, nullptr, is_hex ? 16 : 10);
 	if (errno != 0)
 		return -ERANGE;
 	*ret_number = number;
@@ -201,10 +201,11 @@ dscp_set(const struct target *t, uint64_t *at)
 		*at = 0;
 	else if (strcasecmp(text, "ef") == 0)
 		*at = 46;
-	else if (len == 3 && strncasecmp(text, "cs", 2) == 0 && strchr("01234567", text[2]) != NULL)
+	else if (len == 3 && strncasecmp(text, "cs", 2) == 0
+	    && strchr("01234567", text[2]) != nullptr)
 		*at = (uint64_t) (text[2] - '0') * 8;
-	else if (len == 4 && strncasecmp(text, "af", 2) == 0 && strchr("1234", text[2]) != NULL
-	    && strchr("123", text[3]) != NULL)
+	else if (len == 4 && strncasecmp(text, "af", 2) == 0 && strchr("1234", text[2]) != nullptr
+	    && strchr("123", text[3]) != nullptr)
 		*at = (uint64_t) (text[2] - '0') * 8 + (uint64_t) (text[3] - '0') * 2;
 	else
 		refuse(t, "a number from 0 to 63, cs0 to cs7, af11 to af43, ef or none");
@@ -255,7 +256,7 @@ choice_set(const struct target *t, uint64_t *at, const char *choices)
 static bool
 looks_commented(const char *value)
 {
-	return value[0] == '#' || strstr(value, " #") != NULL || strstr(value, "\t#") != NULL;
+	return value[0] == '#' || strstr(value, " #") != nullptr || strstr(value, "\t#") != nullptr;
 }
 
 static void
@@ -322,7 +323,7 @@ address_set(const struct target *t, void *base)
 	(void) snprintf(address, sizeof address, "%s", t->value);
 	if (config_address_read(address, network, &why) < 0 || strlen(t->value) >= sizeof address) {
 		(void) snprintf(allowed, sizeof allowed, "an IPv4 or IPv6 address%s%s",
-		    network ? "" : " or a name", why != NULL ? why : "");
+		    network ? "" : " or a name", why != nullptr ? why : "");
 		address_refuse(t, base, allowed);
 		return;
 	}
@@ -334,7 +335,7 @@ address_set(const struct target *t, void *base)
 	if (config_address_is_archaic(t->value))
 		config_tolerate(t->reports, t->file, t->event->line, READ_AS, t->event->section,
 		    t->event->key, t->value, address, why);
-	else if (why != NULL)
+	else if (why != nullptr)
 		config_report(t->reports, CONFIG_NOTE, t->file, t->event->line, READ_AS,
 		    t->event->section, t->event->key, t->value, address, why);
 	(void) snprintf(at, CONFIG_TEXT_MAX, "%s", address);
@@ -348,16 +349,16 @@ account_add(const struct target *t, struct config *config)
 	uint64_t number;
 
 	if (config_number(t->value, &number) < 0) {
-		const struct passwd *user = is_user ? getpwnam(t->value) : NULL;
-		const struct group *group = is_user ? NULL : getgrnam(t->value);
+		const struct passwd *user = is_user ? getpwnam(t->value) : nullptr;
+		const struct group *group = is_user ? nullptr : getgrnam(t->value);
 
-		if (user == NULL && group == NULL) {
+		if (user == nullptr && group == nullptr) {
 			config_report(t->reports, CONFIG_ERROR, t->file, t->event->line,
 			    "%s.%s: this machine has no %s '%.100s'; create it, or remove the line",
 			    t->event->section, t->event->key, is_user ? "user" : "group", t->value);
 			return;
 		}
-		number = user != NULL ? user->pw_uid : group->gr_gid;
+		number = user != nullptr ? user->pw_uid : group->gr_gid;
 	}
 	if (number < UINT32_MAX && ids->count < CONFIG_IDS_MAX)
 		ids->id[ids->count++] = (uint32_t) number;
@@ -427,7 +428,7 @@ encoding_check(const struct target *t)
 {
 	const char *invalid = config_text_invalid(t->value);
 
-	if (invalid != NULL)
+	if (invalid != nullptr)
 		config_report(t->reports, CONFIG_WARNING, t->file, t->event->line, "%s.%s: the "
 		    "byte 0x%02X is not UTF-8, and is read as part of the value; save the file as "
 		    "UTF-8", t->event->section, t->event->key, (unsigned char) *invalid);
@@ -440,7 +441,7 @@ config_value_set(struct config *config, const struct config_key *key, void *base
 	struct target t = { .key = key, .event = event, .file = file, .reports = reports };
 	char plain[CONFIG_LINE_MAX + 1], *value;
 	/* The secret key has rules of its own. */
-	struct config *noting = strcmp(key->key, "key") == 0 ? NULL : config;
+	struct config *noting = strcmp(key->key, "key") == 0 ? nullptr : config;
 
 	switch (key->effect) {
 	case CONFIG_USED:

@@ -153,10 +153,10 @@ witness_check(const struct votes *votes)
 {
 	const struct vq_settings *s = &votes->settings;
 
-	if (votes->path_fault != NULL)
+	if (votes->path_fault != nullptr)
 		report(votes, CONFIG_ERROR, VQ_KEY_WITNESS, votes->path_fault);
 	witness_fault_report(votes);
-	if (s->witness.id != 0 && vq_voter_find(&s->nodes, s->witness_preferred) == NULL)
+	if (s->witness.id != 0 && vq_voter_find(&s->nodes, s->witness_preferred) == nullptr)
 		warn(votes, vq_key_names[VQ_KEY_WITNESS_PREFERRED], "names no node of the node "
 		    "list, so neither half is preferred, and each claims the witness later");
 	for (size_t key = VQ_KEY_WITNESS_PREFERRED; key <= VQ_KEY_WITNESS_TIMEOUT; key++) {
@@ -194,7 +194,7 @@ tie_nodes_check(const struct votes *votes)
 		warn(votes, VQ_KEY_TIE_NODES, "has no effect without auto_tie_breaker: 1");
 	for (size_t i = 0; i < s->tie_count; i++) {
 		if (s->nodes.count == 0 || !config_ids_complete(votes->config)
-		    || vq_voter_find(&s->nodes, s->tie_list[i]) != NULL)
+		    || vq_voter_find(&s->nodes, s->tie_list[i]) != nullptr)
 			continue;
 		(void) snprintf(what, sizeof what, "names node %" PRIu32 ", which is not in the "
 		    "node list", s->tie_list[i]);

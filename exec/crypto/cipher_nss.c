@@ -30,13 +30,14 @@ static PK11SymKey *
 key_unwrap(PK11SlotInfo *slot, const uint8_t *value, size_t len, CK_MECHANISM_TYPE target,
     CK_ATTRIBUTE_TYPE operation)
 {
-	uint8_t iv[BLOCK_BYTES] = { 0 }, wrapped[KEY_BYTES_MAX + BLOCK_BYTES];
+	uint8_t iv[BLOCK_BYTES] = {}, wrapped[KEY_BYTES_MAX + BLOCK_BYTES];
 	SECItem parameter = { siBuffer, iv, sizeof iv }, item = { siBuffer, wrapped, 0 };
-	PK11SymKey *key = NULL, *wrapping = PK11_TokenKeyGenWithFlags(slot, CKM_AES_KEY_GEN, NULL,
-	    SECRET_BYTES, NULL, CKF_ENCRYPT | CKF_UNWRAP, 0, NULL);
+	PK11SymKey *key = nullptr;
+	PK11SymKey *wrapping = PK11_TokenKeyGenWithFlags(slot, CKM_AES_KEY_GEN, nullptr,
+	    SECRET_BYTES, nullptr, CKF_ENCRYPT | CKF_UNWRAP, 0, nullptr);
 
-	if (wrapping == NULL)
-		return NULL;
+	if (wrapping == nullptr)
+		return nullptr;
 	if (PK11_Encrypt(wrapping, CKM_AES_CBC_PAD, &parameter, wrapped, &item.len, sizeof wrapped,
 	    value, (unsigned int) len) == SECSuccess)
 		key = PK11_UnwrapSymKey(wrapping, CKM_AES_CBC_PAD, &parameter, &item, target,
@@ -53,8 +54,8 @@ key_import(PK11SlotInfo *slot, const uint8_t *value, size_t len, CK_MECHANISM_TY
 	PK11SymKey *key;
 
 	cs_assert(len <= KEY_BYTES_MAX);
-	key = PK11_ImportSymKey(slot, target, PK11_OriginUnwrap, operation, &item, NULL);
-	return key != NULL ? key : key_unwrap(slot, value, len, target, operation);
+	key = PK11_ImportSymKey(slot, target, PK11_OriginUnwrap, operation, &item, nullptr);
+	return key != nullptr ? key : key_unwrap(slot, value, len, target, operation);
 }
 
 /* The first step of HKDF, HMAC(salt, secret).  NSS would do it with the secret as a key, but cannot
@@ -64,22 +65,22 @@ hkdf_extract(PK11SlotInfo *slot, const uint8_t *secret, size_t len)
 {
 	static const char salt[] = "corosync ring, sealed frames, version 2";
 	PK11SymKey *salt_key = key_import(slot, (const uint8_t *) salt, sizeof salt,
-	    CKM_SHA256_HMAC, CKA_SIGN), *key = NULL;
-	SECItem none = { siBuffer, NULL, 0 };
-	PK11Context *context = salt_key == NULL ? NULL : PK11_CreateContextBySymKey(CKM_SHA256_HMAC,
-	    CKA_SIGN, salt_key, &none);
+	    CKM_SHA256_HMAC, CKA_SIGN), *key = nullptr;
+	SECItem none = { siBuffer, nullptr, 0 };
+	PK11Context *context = salt_key == nullptr ? nullptr
+	    : PK11_CreateContextBySymKey(CKM_SHA256_HMAC, CKA_SIGN, salt_key, &none);
 	uint8_t result[SECRET_BYTES];
 	unsigned int result_len = 0;
 
-	if (context != NULL && PK11_DigestBegin(context) == SECSuccess
+	if (context != nullptr && PK11_DigestBegin(context) == SECSuccess
 	    && PK11_DigestOp(context, secret, (unsigned int) len) == SECSuccess
 	    && PK11_DigestFinal(context, result, &result_len, sizeof result) == SECSuccess
 	    && result_len == sizeof result)
 		key = key_import(slot, result, sizeof result, CKM_HKDF_DERIVE, CKA_DERIVE);
 	explicit_bzero(result, sizeof result);
-	if (context != NULL)
+	if (context != nullptr)
 		PK11_DestroyContext(context, PR_TRUE);
-	if (salt_key != NULL)
+	if (salt_key != nullptr)
 		PK11_FreeSymKey(salt_key);
 	return key;
 }
@@ -103,15 +104,15 @@ cipher_new(const uint8_t *secret, size_t len, struct cipher **ret_cipher)
 {
 	struct cipher *cipher;
 
-	if (!NSS_IsInitialized() && NSS_NoDB_Init(NULL) != SECSuccess)
+	if (!NSS_IsInitialized() && NSS_NoDB_Init(nullptr) != SECSuccess)
 		return -EIO;
 	cipher = calloc(1, sizeof *cipher);
-	if (cipher == NULL)
+	if (cipher == nullptr)
 		return -ENOMEM;
 	cipher->slot = PK11_GetInternalSlot();
-	if (cipher->slot != NULL)
+	if (cipher->slot != nullptr)
 		cipher->secret = hkdf_extract(cipher->slot, secret, len);
-	if (cipher->secret == NULL) {
+	if (cipher->secret == nullptr) {
 		(void) cipher_free(cipher);
 		return -EIO;
 	}
@@ -122,14 +123,14 @@ cipher_new(const uint8_t *secret, size_t len, struct cipher **ret_cipher)
 struct cipher *
 cipher_free(struct cipher *cipher)
 {
-	if (cipher == NULL)
-		return NULL;
-	if (cipher->secret != NULL)
+	if (cipher == nullptr)
+		return nullptr;
+	if (cipher->secret != nullptr)
 		PK11_FreeSymKey(cipher->secret);
-	if (cipher->slot != NULL)
+	if (cipher->slot != nullptr)
 		PK11_FreeSlot(cipher->slot);
 	free(cipher);
-	return NULL;
+	return nullptr;
 }
 
 int
@@ -141,14 +142,14 @@ cipher_derive(struct cipher *cipher, const uint8_t *info, size_t info_len, uint8
 	const SECItem *value;
 	int r = -EIO;
 
-	if (key != NULL && PK11_ExtractKeyValue(key) == SECSuccess) {
+	if (key != nullptr && PK11_ExtractKeyValue(key) == SECSuccess) {
 		value = PK11_GetKeyData(key);
-		if (value != NULL && value->len == len) {
+		if (value != nullptr && value->len == len) {
 			memcpy(to, value->data, len);
 			r = 0;
 		}
 	}
-	if (key != NULL)
+	if (key != nullptr)
 		PK11_FreeSymKey(key);
 	return r;
 }
@@ -164,17 +165,17 @@ cipher_key_new(struct cipher *cipher, enum crypto_cipher kind, enum cipher_use u
     const uint8_t *info, size_t info_len, struct cipher_key **ret_key)
 {
 	CK_ATTRIBUTE_TYPE operation = use == CIPHER_SEAL ? CKA_ENCRYPT : CKA_DECRYPT;
-	SECItem none = { siBuffer, NULL, 0 };
+	SECItem none = { siBuffer, nullptr, 0 };
 	PK11Context *context;
 	PK11SymKey *key;
 
 	key = hkdf_expand(cipher->secret, CKM_HKDF_DERIVE, info, info_len, CKM_AES_GCM, operation,
 	    key_bytes(kind));
-	if (key == NULL)
+	if (key == nullptr)
 		return -EIO;
 	context = PK11_CreateContextBySymKey(CKM_AES_GCM, CKA_NSS_MESSAGE | operation, key, &none);
 	PK11_FreeSymKey(key);
-	if (context == NULL)
+	if (context == nullptr)
 		return -EIO;
 	*ret_key = (struct cipher_key *) (void *) context;
 	return 0;
@@ -183,9 +184,9 @@ cipher_key_new(struct cipher *cipher, enum crypto_cipher kind, enum cipher_use u
 struct cipher_key *
 cipher_key_free(struct cipher_key *key)
 {
-	if (key != NULL)
+	if (key != nullptr)
 		PK11_DestroyContext((PK11Context *) (void *) key, PR_TRUE);
-	return NULL;
+	return nullptr;
 }
 
 bool

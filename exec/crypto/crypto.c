@@ -119,7 +119,7 @@ crypto_turn(struct crypto *c)
 	c->turn_ns = now_ns;
 	c->wall_ns = wall_ns;
 	c->salt = random_fresh(c->in_processor);
-	if (c->key == NULL || passed_ns > PAUSE_NS || jump_ns > JUMP_NS || jump_ns < -JUMP_NS)
+	if (c->key == nullptr || passed_ns > PAUSE_NS || jump_ns > JUMP_NS || jump_ns < -JUMP_NS)
 		(void) session_begin(c);
 }
 
@@ -151,7 +151,7 @@ seal(struct crypto *c, enum kind kind, const uint8_t *frame, size_t len, uint8_t
 	uint8_t nonce[CIPHER_NONCE_BYTES];
 	uint32_t *counter = kind == KIND_WORDS ? &c->words_counter : &c->counter;
 
-	if (c->key == NULL || *counter == (kind == KIND_WORDS ? UINT32_MAX : SENDERS_WORDS - 1)
+	if (c->key == nullptr || *counter == (kind == KIND_WORDS ? UINT32_MAX : SENDERS_WORDS - 1)
 	    || c->bytes + len > SESSION_BYTES_MAX) {
 		if (!session_begin(c))
 			return 0;
@@ -257,15 +257,15 @@ newcomer(struct crypto *c, const struct header *header)
 	struct sender *sender;
 
 	if (!newcomer_allowed(c, now_ns) || session_key(c, header->session, CIPHER_OPEN, &key) < 0)
-		return NULL;
+		return nullptr;
 	sender = senders_add(&c->senders, header->session, key, (uint64_t) now_ns);
-	if (sender == NULL) {
+	if (sender == nullptr) {
 		(void) cipher_key_free(key);
-		return NULL;
+		return nullptr;
 	}
 	if (!random_bytes(sender->question, sizeof sender->question)) {
 		senders_remove(&c->senders, sender);
-		return NULL;
+		return nullptr;
 	}
 	return sender;
 }
@@ -326,7 +326,7 @@ crypto_open(struct crypto *c, uint8_t *datagram, size_t len, struct crypto_opene
 	struct header header;
 	struct sender *sender;
 
-	opened->data = NULL;
+	opened->data = nullptr;
 	opened->len = opened->reply_len = 0;
 	verdict = header_read(c, datagram, len, &header);
 	if (verdict != CRYPTO_OPENED)
@@ -336,15 +336,15 @@ crypto_open(struct crypto *c, uint8_t *datagram, size_t len, struct crypto_opene
 	len -= CRYPTO_OVERHEAD_BYTES;
 	sender = senders_find(&c->senders, header.session);
 	/* It is a recording, or was only late on a slow link. */
-	if (sender != NULL && header.kind == KIND_FRAME && header.counter < sender->floor)
+	if (sender != nullptr && header.kind == KIND_FRAME && header.counter < sender->floor)
 		return CRYPTO_UNPROVEN;
-	if (sender != NULL && !sender_is_new(sender, header.counter))
+	if (sender != nullptr && !sender_is_new(sender, header.counter))
 		return header.kind == KIND_FRAME ? CRYPTO_REPLAYED : CRYPTO_AGAIN;
-	if (sender != NULL && header.kind != KIND_HELLO && asked_just_now(sender))
+	if (sender != nullptr && header.kind != KIND_HELLO && asked_just_now(sender))
 		return CRYPTO_UNPROVEN;
-	if (sender == NULL)
+	if (sender == nullptr)
 		sender = newcomer(c, &header);
-	if (sender == NULL)
+	if (sender == nullptr)
 		return CRYPTO_BUSY;
 	nonce_fill(nonce, header.salt, header.counter);
 	if (!cipher_open(sender->key, nonce, datagram, CRYPTO_HEADER_BYTES, frame, len)) {
@@ -389,7 +389,7 @@ begin(struct crypto *c, const struct crypto_config *config)
 	c->node_id = config->node_id;
 	c->in_processor = random_in_processor();
 	crypto_turn(c);
-	return c->key == NULL ? -EIO : 0;
+	return c->key == nullptr ? -EIO : 0;
 }
 
 int
@@ -402,7 +402,7 @@ crypto_new(const struct crypto_config *config, struct crypto **ret_crypto)
 	    || config->key_len < CRYPTO_KEY_BYTES_MIN || config->key_len > CRYPTO_KEY_BYTES_MAX)
 		return -EINVAL;
 	c = calloc(1, sizeof *c);
-	if (c == NULL)
+	if (c == nullptr)
 		return -ENOMEM;
 	r = begin(c, config);
 	if (r < 0) {
@@ -416,12 +416,12 @@ crypto_new(const struct crypto_config *config, struct crypto **ret_crypto)
 struct crypto *
 crypto_free(struct crypto *c)
 {
-	if (c == NULL)
-		return NULL;
+	if (c == nullptr)
+		return nullptr;
 	senders_done(&c->senders);
 	(void) cipher_key_free(c->key);
 	(void) cipher_free(c->cipher);
 	explicit_bzero(c, sizeof *c);
 	free(c);
-	return NULL;
+	return nullptr;
 }

@@ -49,7 +49,6 @@
  */
 #ifndef CRYPTO_CRYPTO_H
 #define CRYPTO_CRYPTO_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

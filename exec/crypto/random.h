@@ -5,7 +5,6 @@
  */
 #ifndef CRYPTO_RANDOM_H
 #define CRYPTO_RANDOM_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,8 +7,8 @@
 #include "exec/base/assert.h"
 #include "exec/crypto/senders.h"
 
-_Static_assert(SENDERS_SLOTS >= 2 * SENDERS_MAX, "a search always ends");
-_Static_assert((SENDERS_SLOTS & (SENDERS_SLOTS - 1)) == 0, "hashes are masked");
+static_assert(SENDERS_SLOTS >= 2 * SENDERS_MAX, "a search always ends");
+static_assert((SENDERS_SLOTS & (SENDERS_SLOTS - 1)) == 0, "hashes are masked");
 
 /* Session numbers are random. */
 static size_t
@@ -24,7 +24,7 @@ slots_fill(struct senders *senders)
 	for (size_t i = 0; i < SENDERS_MAX; i++) {
 		size_t at = slot_first(senders->sender[i].session);
 
-		if (senders->sender[i].key == NULL)
+		if (senders->sender[i].key == nullptr)
 			continue;
 		while (senders->slot[at] != 0)
 			at = (at + 1) & (SENDERS_SLOTS - 1);
@@ -45,21 +45,21 @@ senders_find(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES
 			return sender;
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Among those that are proven, or those that are not. */
 static struct sender *
 oldest(struct senders *senders, bool proven)
 {
-	struct sender *found = NULL;
+	struct sender *found = nullptr;
 
 	for (size_t i = 0; i < SENDERS_MAX; i++) {
 		struct sender *sender = &senders->sender[i];
 
-		if (sender->key == NULL || sender->proven != proven)
+		if (sender->key == nullptr || sender->proven != proven)
 			continue;
-		if (found == NULL || (proven ? sender->used < found->used
+		if (found == nullptr || (proven ? sender->used < found->used
 		    : sender->begun_ns < found->begun_ns))
 			found = sender;
 	}
@@ -69,7 +69,7 @@ oldest(struct senders *senders, bool proven)
 void
 senders_remove(struct senders *senders, struct sender *sender)
 {
-	cs_assert(sender->key != NULL);
+	cs_assert(sender->key != nullptr);
 	if (sender->proven)
 		senders->proven_count--;
 	else
@@ -88,7 +88,7 @@ senders_have_room(const struct senders *senders, uint64_t now_ns)
 	for (size_t i = 0; i < SENDERS_MAX; i++) {
 		const struct sender *sender = &senders->sender[i];
 
-		if (sender->key != NULL && !sender->proven
+		if (sender->key != nullptr && !sender->proven
 		    && now_ns - sender->begun_ns >= SENDERS_PATIENCE_NS)
 			return true;
 	}
@@ -103,10 +103,10 @@ silent_windows_free(struct senders *senders, uint64_t now_ns)
 		return;
 	for (struct sender *sender = senders->sender; sender < senders->sender + SENDERS_MAX;
 	    sender++) {
-		if (sender->seen == NULL || sender->used > senders->swept_used)
+		if (sender->seen == nullptr || sender->used > senders->swept_used)
 			continue;
 		free(sender->seen);
-		sender->seen = NULL;
+		sender->seen = nullptr;
 		sender->floor = sender->highest;
 	}
 	senders->swept_ns = now_ns;
@@ -120,11 +120,11 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
 	struct sender *sender = senders->sender;
 
 	if (!senders_have_room(senders, now_ns))
-		return NULL;
+		return nullptr;
 	silent_windows_free(senders, now_ns);
 	if (senders->unproven_count == SENDERS_UNPROVEN_MAX)
 		senders_remove(senders, oldest(senders, /* proven= */ false));
-	while (sender->key != NULL)
+	while (sender->key != nullptr)
 		sender++;
 	cs_assert(sender < senders->sender + SENDERS_MAX);
 	memcpy(sender->session, session, CRYPTO_SESSION_BYTES);
@@ -152,7 +152,7 @@ void
 senders_done(struct senders *senders)
 {
 	for (size_t i = 0; i < SENDERS_MAX; i++) {
-		if (senders->sender[i].key != NULL)
+		if (senders->sender[i].key != nullptr)
 			senders_remove(senders, &senders->sender[i]);
 	}
 }
@@ -188,12 +188,12 @@ sender_mark(struct sender *sender, uint32_t counter)
 		sender->words_highest = counter;
 		return;
 	}
-	if (sender->seen == NULL) {
+	if (sender->seen == nullptr) {
 		cs_assert(sender->floor == sender->highest);
 		sender->seen = calloc(CRYPTO_WINDOW / 64, sizeof *sender->seen);
 	}
 	/* Without memory for a window, frames are accepted only in their order. */
-	if (sender->seen == NULL) {
+	if (sender->seen == nullptr) {
 		sender->floor = sender->highest = counter;
 		return;
 	}

@@ -42,7 +42,7 @@ data_dump(const struct daemon *d)
 	static struct work_queue queue = { .threads_max = 1, .jobs_max = 1 };
 	struct copy *copy = calloc(1, sizeof *copy);
 
-	if (copy == NULL)
+	if (copy == nullptr)
 		return;
 	copy->job = (struct work_job) { .run = copy_write, .release = free };
 	(void) snprintf(copy->from, sizeof copy->from, "%.4000s/" CS_RECORD_NAME,
@@ -61,7 +61,7 @@ on_changed(void *instance, const struct cs_store_change *change)
 		return;
 	if (strcmp(change->key, DATA_KEY) == 0)
 		data_dump(d);
-	else if (d->shell != NULL)
+	else if (d->shell != nullptr)
 		shell_dump(d->shell);
 	(void) kv_set_text(d->store, change->key, "no");
 }

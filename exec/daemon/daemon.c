@@ -53,7 +53,7 @@ totem_config_fill(struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
 	totem->learn_peers = config->node_count == 0 || !config->block_unlisted;
 	totem->timing = config_timing_in_use(config, /* is_patient= */ false);
 	totem->stores_holders = d->config.quorum_provider[0] != '\0';
-	totem->holders = d->promises.has_found ? &d->promises.found.list : NULL;
+	totem->holders = d->promises.has_found ? &d->promises.found.list : nullptr;
 	totem->promises = &d->promises.table;
 	totem->promises_since_ns = d->promises.since_ns;
 }
@@ -96,7 +96,7 @@ on_begin(void *host, uint32_t node_id)
 	char why[LOCAL_WHY_MAX];
 	int r;
 
-	cs_assert(d->shell == NULL);
+	cs_assert(d->shell == nullptr);
 	daemon_links_plan(d, &view, &plan);
 	for (size_t i = 0; i < plan.node_count; i++)
 		ids[i] = plan.node[i].node_id;
@@ -109,8 +109,8 @@ on_begin(void *host, uint32_t node_id)
 	config.plan = &plan;
 	/* The ring leaves room for the tag. */
 	totem_config_fill(d, node_id, d->datagram_bytes_max
-	    - (d->keys.own == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
-	config.totem.sealed = d->keys.own != NULL;
+	    - (d->keys.own == nullptr ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
+	config.totem.sealed = d->keys.own != nullptr;
 	/* Without netmtu, jumbo frames are only a possibility. */
 	d->window_default = totem_window_default(d->config.netmtu == CONFIG_UNSET
 	    && !d->config.verbs ? TOTEM_MTU_USUAL : config.totem.frame_bytes_max);
@@ -134,11 +134,11 @@ on_begin(void *host, uint32_t node_id)
 	recorder_identify(node_id, config.totem.incarnation);
 	daemon_links_say(d);
 	daemon_clear_say(d);
-	r = d->engines == NULL ? daemon_keys_fill(d) : daemon_keys_complete(d);
+	r = d->engines == nullptr ? daemon_keys_fill(d) : daemon_keys_complete(d);
 	if (r == 0)
 		r = reload_new(d, &d->reload);
 	free(d->config_text);
-	d->config_text = NULL;
+	d->config_text = nullptr;
 	if (r < 0) {
 		daemon_refuse(d, PROCESS_EXIT_FATAL, "the keys of the configuration: %s",
 		    strerror(-r));
@@ -158,7 +158,7 @@ on_is_alone(void *host)
 	const struct daemon *d = host;
 	size_t count = 0;
 
-	if (d->shell != NULL)
+	if (d->shell != nullptr)
 		(void) totem_members(shell_totem(d->shell), &count);
 	return count <= 1;
 }
@@ -223,8 +223,8 @@ take_down(struct daemon *d)
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Unloading all Corosync service engines.");
 	d->start = start_free(d->start);
 	d->address_watch = address_watch_free(d->address_watch);
-	if (d->shell != NULL)
-		shell_engines_set(d->shell, NULL);
+	if (d->shell != nullptr)
+		shell_engines_set(d->shell, nullptr);
 	d->engines = engines_free(d->engines);
 	if (d->ring_has_run)
 		shell_linger(d->shell);
@@ -256,7 +256,7 @@ daemon_run(struct daemon *d)
 	d->status = PROCESS_EXIT_FATAL;
 	d->loop = qb_loop_create();
 	d->store = kv_new(KV_CLIENT_BYTES_MAX);
-	if (d->loop == NULL || d->store == NULL || daemon_signals_begin(d) < 0
+	if (d->loop == nullptr || d->store == nullptr || daemon_signals_begin(d) < 0
 	    || blackbox_begin(d) < 0 || daemon_patience_begin(d) < 0) {
 		log_line(LOG_SUBSYS_MAIN, LOG_CRIT, "Cannot start: no main loop");
 		return PROCESS_EXIT_FATAL;
@@ -274,7 +274,7 @@ daemon_run(struct daemon *d)
 	promises_begin(d);
 	r = daemon_state_begin(d);
 	if (r == 0)
-		r = qb_loop_poll_add(d->loop, QB_LOOP_HIGH, work_fd(), POLLIN, NULL, on_work);
+		r = qb_loop_poll_add(d->loop, QB_LOOP_HIGH, work_fd(), POLLIN, nullptr, on_work);
 	if (r < 0) {
 		daemon_refuse(d, PROCESS_EXIT_FATAL, "%s", strerror(-r));
 	} else if (daemon_sealing_begin(d, why) < 0) {

@@ -23,8 +23,8 @@ unused_key_find(const struct daemon *d, char beside[INSTANCE_PATH_MAX])
 	if (access(path, F_OK) == 0)
 		return path;
 	(void) snprintf(beside, INSTANCE_PATH_MAX, "%.*sauthkey",
-	    slash != NULL ? (int) (slash - file + 1) : 0, file);
-	return access(beside, F_OK) == 0 ? beside : NULL;
+	    slash != nullptr ? (int) (slash - file + 1) : 0, file);
+	return access(beside, F_OK) == 0 ? beside : nullptr;
 }
 
 void
@@ -40,7 +40,7 @@ daemon_clear_check(struct daemon *d)
 	if (d->config.cipher != CONFIG_CIPHER_NONE || sealing->refused)
 		return;
 	path = unused_key_find(d, beside);
-	if (path == NULL)
+	if (path == nullptr)
 		return;
 	config_report(&d->reports, CONFIG_WARNING, d->options->config_file, line, "the key file %s "
 	    "exists, but is not used: frames are sent in clear; crypto_cipher: aes256 and "

@@ -47,9 +47,8 @@ daemon_refuse(struct daemon *d, enum process_exit status, const char *format, ..
 
 /* The ring, the connections and the engines do not tell which source line logs. */
 void
-daemon_on_log(void *host, const char *subsystem, int priority, const char *text)
+daemon_on_log(void *, const char *subsystem, int priority, const char *text)
 {
-	(void) host;
 	log_write(log_subsys_number(subsystem), priority, "", "", 0, "%s", text);
 }
 
@@ -60,7 +59,7 @@ daemon_on_engine_log(void *host, const char *subsystem, int priority, const char
 	const struct daemon *d = host;
 	char line[SHELL_LINE_BYTES];
 
-	if (d->shell != NULL && strncmp(text, "Node ", 5) == 0) {
+	if (d->shell != nullptr && strncmp(text, "Node ", 5) == 0) {
 		shell_text_named(d->shell, text, strcspn(text, ":"), line);
 		text = line;
 	}
@@ -72,10 +71,10 @@ static void
 leave_try(void *data)
 {
 	struct daemon *d = data;
-	const bool is_in_ring = d->shell != NULL && !d->stopping;
+	const bool is_in_ring = d->shell != nullptr && !d->stopping;
 	qb_loop_timer_handle timer;
 
-	if (is_in_ring && d->engines != NULL && clock_now_ns() < d->leave_ns
+	if (is_in_ring && d->engines != nullptr && clock_now_ns() < d->leave_ns
 	    && !engines_let_leave(d->engines)
 	    && qb_loop_timer_add(d->loop, QB_LOOP_HIGH, LEAVE_AGAIN_NS, d, leave_try, &timer) == 0)
 		return;
@@ -90,7 +89,7 @@ daemon_leave(struct daemon *d, const char *by)
 {
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Node was shut down by %s. It is leaving the ring.",
 	    by);
-	recorder_text(SITE_LEAVING, 0, (const uint64_t [CS_RECORD_VALUES]) { 0 }, by, strlen(by));
+	recorder_text(SITE_LEAVING, 0, (const uint64_t [CS_RECORD_VALUES]) {}, by, strlen(by));
 	if (d->leave_ns != 0)
 		return;
 	d->leave_ns = clock_now_ns() + LEAVE_NS;

@@ -37,7 +37,7 @@ on_wake(void *host)
 {
 	const struct daemon *d = host;
 
-	if (d->shell != NULL)
+	if (d->shell != nullptr)
 		shell_wake(d->shell);
 }
 
@@ -46,7 +46,7 @@ on_turned(void *host)
 {
 	const struct daemon *d = host;
 
-	if (d->shell != NULL)
+	if (d->shell != nullptr)
 		shell_turned(d->shell);
 }
 
@@ -60,7 +60,7 @@ on_ready(void *host)
 }
 
 /* In the middle of whatever it was: nothing is taken down.  Our last words tell the others. */
-static void __attribute__((noreturn))
+[[noreturn]] static void
 on_fail(void *host, const char *engine, const char *why)
 {
 	struct daemon *d = host;
@@ -97,7 +97,7 @@ on_command(void *host, enum cs_command command, const void *data, size_t len)
 	case CS_COMMAND_PATIENCE:
 		return daemon_patience_command(d, data, len);
 	case CS_COMMAND_PATHS:
-		return d->reload == NULL ? -EAGAIN : reload_paths(d->reload, data, len);
+		return d->reload == nullptr ? -EAGAIN : reload_paths(d->reload, data, len);
 	case CS_COMMAND_LOAD:
 	case CS_COMMAND_UNLOAD:
 		return engines_command(d->engines, command, data, len);
@@ -112,7 +112,7 @@ on_config_read(void *host)
 {
 	const struct daemon *d = host;
 
-	return d->reload == NULL ? -EAGAIN : reload_read(d->reload);
+	return d->reload == nullptr ? -EAGAIN : reload_read(d->reload);
 }
 
 static int
@@ -120,7 +120,7 @@ on_config_use(void *host)
 {
 	const struct daemon *d = host;
 
-	return d->reload == NULL ? -EAGAIN : reload_use(d->reload);
+	return d->reload == nullptr ? -EAGAIN : reload_use(d->reload);
 }
 
 static int
@@ -128,7 +128,7 @@ on_config_key(void *host, enum cs_key_step step)
 {
 	const struct daemon *d = host;
 
-	if (d->reload == NULL)
+	if (d->reload == nullptr)
 		return -EAGAIN;
 	return step == CS_KEY_SWITCH ? reload_use_key_only(d->reload)
 	    : reload_key_step(d->reload, step);
@@ -139,7 +139,7 @@ on_config_common(const void *host)
 {
 	const struct daemon *d = host;
 
-	return d->reload == NULL ? "" : reload_common(d->reload);
+	return d->reload == nullptr ? "" : reload_common(d->reload);
 }
 
 static struct net_address
@@ -147,7 +147,7 @@ on_own_address(const void *host, uint32_t link)
 {
 	const struct daemon *d = host;
 
-	if (d->start == NULL)
+	if (d->start == nullptr)
 		return (struct net_address) { .len = 0 };
 	return start_link_expected(d->start, link);
 }
@@ -157,7 +157,7 @@ on_has_carrier(const void *host)
 {
 	const struct daemon *d = host;
 
-	return d->address_watch == NULL || address_watch_has_carrier(d->address_watch);
+	return d->address_watch == nullptr || address_watch_has_carrier(d->address_watch);
 }
 
 /* --- beginning ------------------------------------------------------------------------------- */
@@ -166,7 +166,7 @@ on_has_carrier(const void *host)
 static int
 config_fill(struct daemon *d, struct engines_config *ret_config)
 {
-	int r = d->clients != NULL ? 0 : ipc_shared_new(thread_start, &d->clients);
+	int r = d->clients != nullptr ? 0 : ipc_shared_new(thread_start, &d->clients);
 
 	if (r == 0 && d->instance.socket_dir[0] != '\0')
 		ipc_socket_dir_set(d->clients, d->instance.socket_dir);
@@ -182,7 +182,7 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 		.config_common = on_config_common, .config_key = on_config_key,
 		.host = d,
 	};
-	if (d->shell == NULL)
+	if (d->shell == nullptr)
 		return r;
 	ret_config->totem = shell_totem(d->shell);
 	ret_config->links = shell_links(d->shell);
@@ -223,7 +223,7 @@ daemon_engines_begin(struct daemon *d)
 	struct engines_config config;
 	int r = config_fill(d, &config);
 
-	if (d->engines == NULL) {
+	if (d->engines == nullptr) {
 		r = r < 0 ? r : engines_new(&config, &d->engines);
 	} else {
 		(void) qb_loop_timer_del(d->loop, d->engines_timer);

@@ -80,15 +80,16 @@ plan_json(const struct plan_view *view)
 static json_object *
 plans_json(const struct daemon *d, bool starts, bool compares)
 {
-	const bool has_start = starts && d->check != NULL;
+	const bool has_start = starts && d->check != nullptr;
 	const bool has_reload = has_start && compares && instance_is_running(&d->instance);
 	json_object *object = json_new_object();
 	struct plan_view view;
 
 	json_add(object, "start",
-	    has_start && local_check_start(d->check, &view) ? plan_json(&view) : NULL);
+	    has_start && local_check_start(d->check, &view) ? plan_json(&view) : nullptr);
 	json_add(object, "reload", has_reload
-	    && local_check_reload(d->check, d->instance.run_dir, &view) ? plan_json(&view) : NULL);
+	    && local_check_reload(d->check, d->instance.run_dir, &view)
+	    ? plan_json(&view) : nullptr);
 	return object;
 }
 
@@ -103,7 +104,7 @@ static void
 ids_add(json_object *object, const struct daemon *d)
 {
 	const struct config *config = &d->config;
-	uint32_t ids[CONFIG_NODES_MAX] = { 0 };
+	uint32_t ids[CONFIG_NODES_MAX] = {};
 
 	for (size_t i = 0; i < config->node_count; i++) {
 		size_t place = 0;
@@ -130,7 +131,7 @@ witnessed_add(json_object *object, const struct vq_keys *file_keys, const struct
 {
 	struct vq_keys keys = *file_keys;
 	struct vq_settings settings = *file;
-	uint32_t ids[VQ_NODES_MAX] = { 0 };
+	uint32_t ids[VQ_NODES_MAX] = {};
 
 	for (size_t i = 0; i < file->nodes.count; i++)
 		ids[i] = file->nodes.voter[i].node_id;
@@ -140,10 +141,10 @@ witnessed_add(json_object *object, const struct vq_keys *file_keys, const struct
 	(void) vq_settings_make(&keys, &settings);
 	if (settings.witness_fault == VQ_WITNESS_FINE) {
 		json_add(object, "spec_witnessed", spec_json(&keys));
-		json_add(object, "witness_obstacle", NULL);
+		json_add(object, "witness_obstacle", nullptr);
 		return;
 	}
-	json_add(object, "spec_witnessed", NULL);
+	json_add(object, "spec_witnessed", nullptr);
 	json_add_string(object, "witness_obstacle",
 	    settings.witness_fault == VQ_WITNESS_VOTES ? "votes"
 	    : settings.witness_fault == VQ_WITNESS_SETTING ? "setting" : "count");
@@ -173,7 +174,7 @@ quorum_json(const struct daemon *d)
 	struct vq_keys keys;
 
 	if (!settings_find(d, &keys, &s))
-		return NULL;
+		return nullptr;
 	object = json_new_object();
 	json_add(object, "spec", spec_json(&keys));
 	witnessed_add(object, &keys, &s);

@@ -160,7 +160,7 @@ daemon_keys_fill(struct daemon *d)
 {
 	int r = daemon_keys_of_file(d->store, &d->config, d->config_text, d->config_len);
 
-	if (r == 0 && d->shell != NULL)
+	if (r == 0 && d->shell != nullptr)
 		r = daemon_keys_local(d, d->store, &d->config);
 	for (size_t i = 0; r == 0 && i < sizeof read_only / sizeof read_only[0]; i++)
 		r = kv_protect(d->store, read_only[i]);
@@ -196,13 +196,12 @@ daemon_keys_complete(struct daemon *d)
 }
 
 static int
-item_print(void *host, const struct config_item *item)
+item_print(void *, const struct config_item *item)
 {
 	static const char *const type[] = { [CONFIG_STRING] = "str", [CONFIG_U8] = "u8",
 	    [CONFIG_U16] = "u16", [CONFIG_U32] = "u32", [CONFIG_U64] = "u64",
 	    [CONFIG_I32] = "i32" };
 
-	(void) host;
 	if (item->width == CONFIG_STRING)
 		printf("%s (str) = %s\n", item->key, item->text);
 	else
@@ -213,5 +212,5 @@ item_print(void *host, const struct config_item *item)
 void
 daemon_keys_print(const struct daemon *d)
 {
-	(void) config_items(&d->config, d->config_text, d->config_len, item_print, NULL);
+	(void) config_items(&d->config, d->config_text, d->config_len, item_print, nullptr);
 }

@@ -95,7 +95,7 @@ daemon_node_name(void *host, uint32_t node_id)
 	const struct daemon *d = host;
 	const int at = config_node_index(&d->config, node_id);
 
-	return at < 0 ? NULL : d->config.nodes[at].name;
+	return at < 0 ? nullptr : d->config.nodes[at].name;
 }
 
 const struct net_address *
@@ -153,7 +153,7 @@ daemon_on_moved(void *host)
 {
 	struct daemon *d = host;
 
-	if (d->start == NULL)
+	if (d->start == nullptr)
 		return;		/* the daemon is ending */
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		const struct net_address local = shell_nodes_local(d->shell, link);
@@ -188,8 +188,8 @@ daemon_links_follow(struct daemon *d)
 {
 	struct address_watch_config config = { .loop = d->loop, .links = shell_links(d->shell),
 	    .names_links = d->config.links != 1, .mtu = on_mtu, .host = d,
-	    .machine = start_needs_machine(d->start) ? on_machine : NULL };
-	bool needed = config.machine != NULL;
+	    .machine = start_needs_machine(d->start) ? on_machine : nullptr };
+	bool needed = config.machine != nullptr;
 	int r;
 
 	d->address_watch = address_watch_free(d->address_watch);

@@ -46,7 +46,7 @@ daemon_patience_command(struct daemon *d, const void *data, size_t len)
 {
 	if (len != 1 || *(const uint8_t *) data > CS_PATIENCE_FADING)
 		return -EINVAL;
-	if (d->shell == NULL)
+	if (d->shell == nullptr)
 		return -EAGAIN;
 	d->patience = *(const uint8_t *) data;
 	daemon_timing_apply(d);
@@ -130,8 +130,8 @@ sbd_disk_read(struct sbd_reading *reading)
 	FILE *file;
 
 	reading->has_disk = sbd_disk_find(reading->text, path);
-	file = reading->has_disk ? fopen(path, "re") : NULL;
-	if (file == NULL)
+	file = reading->has_disk ? fopen(path, "re") : nullptr;
+	if (file == nullptr)
 		return;
 	if (fread(header, sizeof header, 1, file) == 1)
 		reading->has_margin = sbd_margin_read(header, &reading->margin_ms);
@@ -144,8 +144,8 @@ sbd_read(void *job)
 	struct sbd_reading *reading = job;
 	FILE *file = fopen("/etc/default/sbd", "re");
 
-	file = file != NULL ? file : fopen("/etc/sysconfig/sbd", "re");
-	if (file == NULL)
+	file = file != nullptr ? file : fopen("/etc/sysconfig/sbd", "re");
+	if (file == nullptr)
 		return;
 	reading->text[fread(reading->text, 1, SBD_FILE_BYTES - 1, file)] = '\0';
 	(void) fclose(file);
@@ -176,7 +176,7 @@ on_sbd_client(void *instance, const struct cs_store_change *change)
 	struct daemon *d = instance;
 	struct sbd_reading *reading;
 
-	if (strstr(change->key, ".client_pid") == NULL)
+	if (strstr(change->key, ".client_pid") == nullptr)
 		return;
 	if (!sbd_is_connected(d)) {
 		(void) kv_remove(d->store, KV_DAEMON, CS_KEY_PATIENCE_WATCHDOG);
@@ -185,7 +185,7 @@ on_sbd_client(void *instance, const struct cs_store_change *change)
 		return;
 	}
 	reading = calloc(1, sizeof *reading);
-	if (reading == NULL)
+	if (reading == nullptr)
 		return;
 	reading->job = (struct work_job) { .run = sbd_read, .done = sbd_was_read, .release = free,
 	    .owner = d };
@@ -209,6 +209,6 @@ void
 daemon_patience_end(struct daemon *d)
 {
 	work_abandon(d);
-	if (d->store != NULL)
+	if (d->store != nullptr)
 		kv_disown(d->store, &tracker);
 }

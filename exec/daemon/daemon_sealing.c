@@ -17,7 +17,7 @@
 
 #define KEY_FILE_DEFAULT	CS_SYSCONFDIR "/corosync/authkey"
 
-_Static_assert((int) CONFIG_CIPHER_AES128 - 1 == (int) CRYPTO_AES128_GCM
+static_assert((int) CONFIG_CIPHER_AES128 - 1 == (int) CRYPTO_AES128_GCM
     && (int) CONFIG_CIPHER_AES192 - 1 == (int) CRYPTO_AES192_GCM
     && (int) CONFIG_CIPHER_AES256 - 1 == (int) CRYPTO_AES256_GCM, "the ciphers correspond");
 
@@ -30,7 +30,7 @@ daemon_key_path(const struct config *config)
 	const char *path = config->keyfile[0] != '\0' ? config->keyfile
 	    : secure_getenv(KEY_FILE_VARIABLE);
 
-	return path != NULL && path[0] != '\0' ? path : KEY_FILE_DEFAULT;
+	return path != nullptr && path[0] != '\0' ? path : KEY_FILE_DEFAULT;
 }
 
 int
@@ -40,7 +40,7 @@ daemon_key_variable_absolute(const struct daemon *d)
 	char path[INSTANCE_PATH_MAX];
 	int r;
 
-	if (value == NULL || value[0] == '\0' || value[0] == '/')
+	if (value == nullptr || value[0] == '\0' || value[0] == '/')
 		return 0;
 	if (strlen(value) >= sizeof path)
 		return -ENAMETOOLONG;
@@ -78,7 +78,7 @@ daemon_key_load(const struct config *config, struct crypto **ret_key, char why[K
 		.key = key, .node_id = (uint32_t) config->node_id };
 	int r;
 
-	*ret_key = NULL;
+	*ret_key = nullptr;
 	if (config->cipher <= CONFIG_CIPHER_NONE)
 		return 0;
 	r = key_read(config, key, why);
@@ -96,7 +96,7 @@ daemon_key_load(const struct config *config, struct crypto **ret_key, char why[K
 bool
 daemon_key_equal(const struct crypto *a, const struct crypto *b)
 {
-	return a == NULL || b == NULL ? a == b
+	return a == nullptr || b == nullptr ? a == b
 	    : memcmp(crypto_print(a), crypto_print(b), CRYPTO_PRINT_BYTES) == 0;
 }
 

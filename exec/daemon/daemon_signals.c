@@ -36,7 +36,7 @@ on_words_again(void *data)
 static void
 words_renew(struct daemon *d, bool again)
 {
-	int r = d->words == NULL ? 0 : last_words_renew(d->words);
+	int r = d->words == nullptr ? 0 : last_words_renew(d->words);
 	qb_loop_timer_handle timer;
 
 	if (r > 0)
@@ -57,12 +57,11 @@ words_renew(struct daemon *d, bool again)
 }
 
 static int32_t
-on_signals(int32_t fd, int32_t revents, void *data)
+on_signals(int32_t fd, int32_t, void *data)
 {
 	struct daemon *d = data;
 	int signal_number;
 
-	(void) revents;
 	while ((signal_number = process_signals_next(fd)) != 0) {
 		if (signal_number == SIGHUP)
 			log_reopen();
@@ -70,7 +69,7 @@ on_signals(int32_t fd, int32_t revents, void *data)
 			words_renew(d, false);
 		else if (signal_number != SIGUSR2)
 			on_end_signal(d, signal_number);
-		else if (d->shell != NULL)
+		else if (d->shell != nullptr)
 			shell_dump(d->shell);
 	}
 	return 0;

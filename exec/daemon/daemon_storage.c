@@ -50,7 +50,7 @@ daemon_state_begin(struct daemon *d)
 
 	if (r < 0)
 		return r;
-	state_find(dir, time(NULL), &found);
+	state_find(dir, time(nullptr), &found);
 	error = found.write_error;
 	d->ring_seq_floor = found.ring_seq_floor;
 	if (found.damaged)

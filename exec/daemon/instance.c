@@ -54,7 +54,7 @@ default_dirs(struct instance *instance)
 		return path_with_name(instance->state_dir, CS_LOCALSTATEDIR "/lib/corosync",
 		    instance->name, "");
 	}
-	if (xdg != NULL && xdg[0] == '/')
+	if (xdg != nullptr && xdg[0] == '/')
 		r = snprintf(base, sizeof base, "%s/corosync", xdg);
 	else
 		r = snprintf(base, sizeof base, "/tmp/corosync-%u", (unsigned int) geteuid());
@@ -72,7 +72,7 @@ manager_dir_take(struct instance *instance)
 	const char *dirs = secure_getenv("STATE_DIRECTORY");
 	size_t len;
 
-	if (dirs == NULL || dirs[0] != '/' || instance->name[0] != '\0')
+	if (dirs == nullptr || dirs[0] != '/' || instance->name[0] != '\0')
 		return 0;
 	len = strcspn(dirs, ":");
 	if (len >= sizeof instance->state_dir)
@@ -98,7 +98,7 @@ instance_init(struct instance *instance, const char *name, const struct instance
 	*instance = (struct instance) { .lock_fd = -1, .pid_fd = -1 };
 	if (name[0] == '\0') {
 		name = secure_getenv("COROSYNC_INSTANCE");
-		if (name == NULL)
+		if (name == nullptr)
 			name = "";
 	}
 	if (name[0] != '\0' && !instance_name_ok(name))

@@ -6,7 +6,6 @@
  */
 #ifndef CORE_INSTANCE_H
 #define CORE_INSTANCE_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

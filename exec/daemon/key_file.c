@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -37,7 +36,7 @@ static bool
 others_may(int fd, const struct stat *status, mode_t right)
 {
 	return (status->st_mode & right) != 0 || ((status->st_mode & right << 3) != 0
-	    && (status->st_gid != 0 || fgetxattr(fd, "system.posix_acl_access", NULL, 0) > 0));
+	    && (status->st_gid != 0 || fgetxattr(fd, "system.posix_acl_access", nullptr, 0) > 0));
 }
 
 /* A key that others can read or write gives only a warning.  Corosync 3 runs with such a file, and

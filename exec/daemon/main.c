@@ -155,7 +155,7 @@ paths_absolute(struct daemon *d)
 	};
 	int r = 0;
 
-	if (getcwd(d->start_dir, sizeof d->start_dir) == NULL)
+	if (getcwd(d->start_dir, sizeof d->start_dir) == nullptr)
 		d->start_dir[0] = '\0';
 	(void) snprintf(d->engine_dir, sizeof d->engine_dir, "%s", d->options->engine_dir);
 	(void) snprintf(d->config_file, sizeof d->config_file, "%s", d->options->config_file);
@@ -385,7 +385,7 @@ begin(struct daemon *d)
 	int r;
 
 	process_inherited_mend();
-	if (d->options->ended != NULL)
+	if (d->options->ended != nullptr)
 		return record_bury(d, d->options->ended);
 	process_crash_handlers();
 	notify_init();
@@ -401,7 +401,7 @@ begin(struct daemon *d)
 	if (d->options->json)
 		daemon_json_print(d, starts(r), /* compares= */ starts(r) && instance_find(d) == 0);
 	else if (d->options->test && starts(r) && instance_find(d) == 0)
-		reload_compare_print(d, NULL);
+		reload_compare_print(d, nullptr);
 	if (d->options->print && starts(r))
 		daemon_keys_print(d);
 	if (d->options->test || r < 0)

@@ -37,7 +37,7 @@ address_new(const struct config *now, const struct config_node *a, const struct 
 		    || config_node_port(now, a, link) != config_node_port(next, b, link)))
 			return b->address[link][0] != '\0' ? b->address[link] : "none";
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Names the links that are new, gone, or have other settings.  Returns false if there are none. */
@@ -73,11 +73,12 @@ change_say(const struct config *now, const struct config *next)
 	for (size_t i = 0; i < next->node_count; i++) {
 		const struct config_node *node = &next->nodes[i];
 		int at = config_node_index(now, (uint32_t) node->node_id);
-		const char *address = at < 0 ? NULL : address_new(now, &now->nodes[at], next, node);
+		const char *address = at < 0
+		    ? nullptr : address_new(now, &now->nodes[at], next, node);
 
 		if (at < 0)
 			text_add(&added, " %" PRIu64, node->node_id);
-		else if (address != NULL)
+		else if (address != nullptr)
 			text_add(&moved, " %" PRIu64 " (%s)", node->node_id, address);
 	}
 	for (size_t i = 0; i < now->node_count; i++)

@@ -262,7 +262,7 @@ nodes_probe(const struct daemon *d, const struct config *next, const struct cs_p
 	*request->ret_state = CS_PATHS_WORK;
 	switch (request->step) {
 	case CS_PATHS_BEGIN:
-		return next == NULL ? -EINVAL : probes_begin(d, next, request, &text);
+		return next == nullptr ? -EINVAL : probes_begin(d, next, request, &text);
 	case CS_PATHS_LOOK:
 		*request->ret_state = states[shell_probes_result(d->shell, &text)];
 		return 0;

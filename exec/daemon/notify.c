@@ -67,11 +67,11 @@ watchdog_init(void)
 	const char *usec = secure_getenv("WATCHDOG_USEC"), *pid = secure_getenv("WATCHDOG_PID");
 	uint64_t number;
 
-	if (usec == NULL || config_number(usec, &number) < 0 || number > WATCHDOG_USEC_MAX)
+	if (usec == nullptr || config_number(usec, &number) < 0 || number > WATCHDOG_USEC_MAX)
 		return;
 	notify.watchdog_usec = number;
 	/* The variables may be meant for a process that started us. */
-	if (pid != NULL && (config_number(pid, &number) < 0 || number != (uint64_t) getpid()))
+	if (pid != nullptr && (config_number(pid, &number) < 0 || number != (uint64_t) getpid()))
 		notify.watchdog_usec = 0;
 }
 
@@ -80,7 +80,7 @@ notify_init(void)
 {
 	const char *name = secure_getenv("NOTIFY_SOCKET");
 
-	if (name == NULL)
+	if (name == nullptr)
 		return;
 	address_init(name);
 	if (notify.address_len > 0)
@@ -118,9 +118,8 @@ start_wait(void)
 
 /* This thread may wait for the manager, so the message that we are ready cannot get lost. */
 static void *
-start_thread(void *argument)
+start_thread(void *)
 {
-	(void) argument;
 	(void) pthread_mutex_lock(&notify.lock);
 	while (!start_wait()) {
 		(void) pthread_mutex_unlock(&notify.lock);
@@ -129,7 +128,7 @@ start_thread(void *argument)
 	}
 	(void) pthread_mutex_unlock(&notify.lock);
 	(void) message_send(notify.ready, 0);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -153,8 +152,8 @@ notify_starting(bool moved)
 	}
 	(void) message_send("STATUS=starting\nEXTEND_TIMEOUT_USEC=" EXTEND_USEC, MSG_DONTWAIT);
 	thread_lock_init(&notify.lock);
-	(void) pthread_cond_init(&notify.wake, NULL);
-	r = thread_start(&thread, start_thread, NULL);
+	(void) pthread_cond_init(&notify.wake, nullptr);
+	r = thread_start(&thread, start_thread, nullptr);
 	if (r < 0) {
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The service manager may end a start that "
 		    "takes long: %s", strerror(-r));
@@ -231,7 +230,7 @@ watch_begin(void)
 	const char *wish = secure_getenv("COROSYNC_HANG_WATCH");
 	int pair[2], manager_fd;
 
-	if (wish == NULL || strcmp(wish, "yes") != 0
+	if (wish == nullptr || strcmp(wish, "yes") != 0
 	    || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
 		return;
 	notify.watch_fd = pair[0];
@@ -324,8 +323,8 @@ notify_watchdog_begin(qb_loop_t *loop)
 	watch_begin();
 	/* A timer of libqb would need memory each time. */
 	fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-	if (fd >= 0 && timerfd_settime(fd, 0, &timer, NULL) == 0
-	    && qb_loop_poll_add(loop, QB_LOOP_MED, fd, POLLIN, NULL, on_watchdog) == 0)
+	if (fd >= 0 && timerfd_settime(fd, 0, &timer, nullptr) == 0
+	    && qb_loop_poll_add(loop, QB_LOOP_MED, fd, POLLIN, nullptr, on_watchdog) == 0)
 		return;
 	log_line(LOG_SUBSYS_MAIN, LOG_ERR, "The service manager will end this daemon after "
 	    "%" PRIu64 " ms: no timer for its watchdog could be made: %s",

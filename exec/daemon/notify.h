@@ -8,7 +8,6 @@
 #ifndef CORE_NOTIFY_H
 #define CORE_NOTIFY_H
 #include <qb/qbloop.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Reads the environment.  Call it in the process that the manager started, before any other. */

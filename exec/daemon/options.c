@@ -20,21 +20,21 @@ enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT, OPT
     OPTION_JSON };
 
 static const struct option long_options[] = {
-	{ "foreground", no_argument, NULL, 'f' },
-	{ "config", required_argument, NULL, 'c' },
-	{ "test", no_argument, NULL, 't' },
-	{ "instance", required_argument, NULL, 'i' },
-	{ "engine-dir", required_argument, NULL, 'e' },
-	{ "pid-file", required_argument, NULL, 'l' },
-	{ "run-dir", required_argument, NULL, OPTION_RUN_DIR },
-	{ "state-dir", required_argument, NULL, OPTION_STATE_DIR },
-	{ "nodeid", required_argument, NULL, OPTION_NODE_ID },
-	{ "print", no_argument, NULL, OPTION_PRINT },
-	{ "json", no_argument, NULL, OPTION_JSON },
-	{ "ended", required_argument, NULL, OPTION_ENDED },
-	{ "version", no_argument, NULL, 'v' },
-	{ "help", no_argument, NULL, 'h' },
-	{ NULL, 0, NULL, 0 },
+	{ "foreground", no_argument, nullptr, 'f' },
+	{ "config", required_argument, nullptr, 'c' },
+	{ "test", no_argument, nullptr, 't' },
+	{ "instance", required_argument, nullptr, 'i' },
+	{ "engine-dir", required_argument, nullptr, 'e' },
+	{ "pid-file", required_argument, nullptr, 'l' },
+	{ "run-dir", required_argument, nullptr, OPTION_RUN_DIR },
+	{ "state-dir", required_argument, nullptr, OPTION_STATE_DIR },
+	{ "nodeid", required_argument, nullptr, OPTION_NODE_ID },
+	{ "print", no_argument, nullptr, OPTION_PRINT },
+	{ "json", no_argument, nullptr, OPTION_JSON },
+	{ "ended", required_argument, nullptr, OPTION_ENDED },
+	{ "version", no_argument, nullptr, 'v' },
+	{ "help", no_argument, nullptr, 'h' },
+	{ nullptr, 0, nullptr, 0 },
 };
 
 void
@@ -153,12 +153,12 @@ options_parse(int argc, char **argv, struct options *ret_options)
 
 	/* secure_getenv() gives nothing to a set-user-id program. */
 	o.config_file = secure_getenv("COROSYNC_MAIN_CONFIG_FILE");
-	if (o.config_file == NULL)
+	if (o.config_file == nullptr)
 		o.config_file = CS_SYSCONFDIR "/corosync/corosync.conf";
 	o.engine_dir = secure_getenv("COROSYNC_ENGINE_DIR");
-	if (o.engine_dir == NULL)
+	if (o.engine_dir == nullptr)
 		o.engine_dir = CS_ENGINEDIR;
-	while ((option = getopt_long(argc, argv, "fc:ti:e:l:pvh", long_options, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "fc:ti:e:l:pvh", long_options, nullptr)) != -1) {
 		r = option_take(option, &o);
 		if (r < 0)
 			return r;

@@ -5,7 +5,6 @@
  */
 #ifndef CORE_OPTIONS_H
 #define CORE_OPTIONS_H
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

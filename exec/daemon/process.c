@@ -217,7 +217,7 @@ process_signals_block(void)
 	sigset_t set;
 
 	signals_ours(&set);
-	(void) pthread_sigmask(SIG_BLOCK, &set, NULL);
+	(void) pthread_sigmask(SIG_BLOCK, &set, nullptr);
 }
 
 int
@@ -318,9 +318,9 @@ process_crash_handlers(void)
 	    .sa_flags = SA_NODEFER | SA_SIGINFO | SA_ONSTACK };
 
 	/* The stack of the main thread may be full. */
-	(void) sigaltstack(&other, NULL);
+	(void) sigaltstack(&other, nullptr);
 
 	for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++)
-		(void) sigaction(signals[i], &action, NULL);
+		(void) sigaction(signals[i], &action, nullptr);
 	cs_assert_handler_set(assert_handler);
 }

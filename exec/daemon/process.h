@@ -6,7 +6,6 @@
  */
 #ifndef CORE_PROCESS_H
 #define CORE_PROCESS_H
-#include <stdbool.h>
 
 #include "exec/config/config.h"
 

@@ -25,7 +25,7 @@ static int
 common_make(const struct config *config, struct kv *keys, char **ret_list)
 {
 	*ret_list = reload_list_make(config, keys, "");
-	return *ret_list == NULL ? -ENOMEM : 0;
+	return *ret_list == nullptr ? -ENOMEM : 0;
 }
 
 /* Returns `error`.  Line 0 means the whole file. */
@@ -68,7 +68,7 @@ file_check(const struct daemon *d, struct reload_file *file, struct text *why)
 	 * does, as at its start, because the others may have that file. */
 	fault = config_link_fault_new(&d->config, &file->config, reports);
 	(void) totem_members(shell_totem(d->shell), &member_count);
-	if (fault != NULL && member_count > 1) {
+	if (fault != nullptr && member_count > 1) {
 		text_add(why, "%s", fault);
 		return -EINVAL;
 	}
@@ -82,14 +82,15 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 	const struct reload_fixed *fixed = &file->fixed;
 	struct text why = TEXT_NEW(RELOAD_WHY_MAX), print = TEXT_NEW(2 * CRYPTO_PRINT_BYTES + 1);
 	struct cs_config_file told = { .size = sizeof told, .why = why.str, .kept = fixed->kept };
-	char *list = NULL;
+	char *list = nullptr;
 	int r = file_check(d, file, &why);
 
 	if (r == 0) {
 		reload_key_tell(d, file, &told, &print);
 		list = reload_list_make(&file->config, file->keys, print.str);
 		told.common = list;
-		r = list == NULL ? -ENOMEM : common_make(&file->config, file->keys, &file->common);
+		r = list == nullptr
+		    ? -ENOMEM : common_make(&file->config, file->keys, &file->common);
 	}
 	if (r == 0)
 		r = reload_fixed_keep(&d->config, reload->keys, file);
@@ -120,8 +121,8 @@ reload_paths(struct reload *reload, const void *request, size_t len)
 {
 	if (len != sizeof(struct cs_paths))
 		return -EINVAL;
-	return nodes_probe(reload->daemon, reload->next == NULL ? NULL : &reload->next->config,
-	    request);
+	return nodes_probe(reload->daemon,
+	    reload->next == nullptr ? nullptr : &reload->next->config, request);
 }
 
 /* --- applying it ----------------------------------------------------------------------------- */
@@ -214,9 +215,9 @@ reload_use(struct reload *reload)
 	char *const common_before = reload->common;
 	int r;
 
-	if (next == NULL || reload_key_use(reload->daemon, next) < 0)
+	if (next == nullptr || reload_key_use(reload->daemon, next) < 0)
 		return -EINVAL;
-	reload->next = NULL;
+	reload->next = nullptr;
 	/* The settings are taken from the file below, so do not follow the keys meanwhile. */
 	reload_follow_end(reload);
 	r = progress_set(store, 1);
@@ -242,7 +243,7 @@ reload_use(struct reload *reload)
 	if (next->fixed.kept[0] != '\0')
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "These keys keep their running values until "
 		    "corosync is restarted on this node: %s", next->fixed.kept);
-	reload_copy_write(reload->daemon, RELOAD_COPY_KEY, NULL, 0);
+	reload_copy_write(reload->daemon, RELOAD_COPY_KEY, nullptr, 0);
 	reload_copy_write(reload->daemon, RELOAD_COPY_USED, next->text, next->len);
 	reload->keys = next->keys;
 	next->keys = before;
@@ -258,11 +259,11 @@ reload_use_key_only(struct reload *reload)
 	struct daemon *d = reload->daemon;
 	int r;
 
-	if (reload->next == NULL || reload->next->config.cipher != d->config.cipher)
+	if (reload->next == nullptr || reload->next->config.cipher != d->config.cipher)
 		return -EINVAL;
 	r = reload_key_use(d, reload->next);
 	reload->next = reload_file_free(reload->next);
-	reload_copy_write(d, RELOAD_COPY_KEY, NULL, 0);
+	reload_copy_write(d, RELOAD_COPY_KEY, nullptr, 0);
 	return r;
 }
 
@@ -280,11 +281,11 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 	struct reload *reload = calloc(1, sizeof *reload);
 	int r;
 
-	if (reload == NULL)
+	if (reload == nullptr)
 		return -ENOMEM;
 	reload->daemon = d;
 	reload->keys = kv_new(KV_CLIENT_BYTES_MAX);
-	r = reload->keys == NULL ? -ENOMEM : daemon_keys_of_file(reload->keys, &d->config,
+	r = reload->keys == nullptr ? -ENOMEM : daemon_keys_of_file(reload->keys, &d->config,
 	    d->config_text, d->config_len);
 	if (r == 0)
 		r = common_make(&d->config, reload->keys, &reload->common);
@@ -294,7 +295,7 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 		(void) reload_free(reload);
 		return r;
 	}
-	reload_copy_write(d, RELOAD_COPY_KEY, NULL, 0);
+	reload_copy_write(d, RELOAD_COPY_KEY, nullptr, 0);
 	reload_copy_write(d, RELOAD_COPY_STARTED, d->config_text, d->config_len);
 	reload_copy_write(d, RELOAD_COPY_USED, d->config_text, d->config_len);
 	reload_plan_write(d);
@@ -305,8 +306,8 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 struct reload *
 reload_free(struct reload *reload)
 {
-	if (reload == NULL)
-		return NULL;
+	if (reload == nullptr)
+		return nullptr;
 	reading_end(reload);
 	(void) reload_file_free(reload->next);
 	reload_follow_end(reload);
@@ -314,5 +315,5 @@ reload_free(struct reload *reload)
 	reload->keys = kv_free(reload->keys);
 	free(reload->common);
 	free(reload);
-	return NULL;
+	return nullptr;
 }

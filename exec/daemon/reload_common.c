@@ -61,7 +61,7 @@ value_make(const struct config *config, const char *key, const struct cs_value *
 	reload_value_text(value, text, size);
 	if (value->type == CS_VALUE_UINT8 && strcmp(text, "0") == 0)
 		return false;
-	if (row == NULL || row->effect != CONFIG_USED || config_type_is_text(row->type)
+	if (row == nullptr || row->effect != CONFIG_USED || config_type_is_text(row->type)
 	    || (row->scope != CONFIG_SCOPE_ROOT && row->scope != CONFIG_SCOPE_LINK))
 		return true;
 	if (row->scope == CONFIG_SCOPE_LINK)
@@ -102,14 +102,14 @@ list_print(struct kv *list)
 	char *text;
 	FILE *to = open_memstream(&text, &len);
 
-	if (to == NULL)
-		return NULL;
+	if (to == nullptr)
+		return nullptr;
 	while (kv_next(list, "", key, &key, &value) == 0)
 		(void) fprintf(to, "%s %s\n", key, (const char *) value.data);
 	if (fclose(to) == 0)
 		return text;
 	free(text);
-	return NULL;
+	return nullptr;
 }
 
 char *
@@ -117,7 +117,7 @@ reload_list_make(const struct config *config, struct kv *keys, const char *print
 {
 	char name[CS_STORE_KEY_MAX * 2], text[CONFIG_LINE_MAX + 1], *list;
 	struct kv *sorted = kv_new(KV_CLIENT_BYTES_MAX);
-	int r = sorted == NULL ? -ENOMEM : 0;
+	int r = sorted == nullptr ? -ENOMEM : 0;
 	struct cs_value value;
 	const char *key = "";
 
@@ -130,7 +130,7 @@ reload_list_make(const struct config *config, struct kv *keys, const char *print
 		name_make(config, key, name, sizeof name);
 		r = kv_set_text(sorted, name, text);
 	}
-	list = r == -ENOMEM ? NULL : list_print(sorted);
+	list = r == -ENOMEM ? nullptr : list_print(sorted);
 	(void) kv_free(sorted);
 	return list;
 }

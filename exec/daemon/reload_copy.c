@@ -77,11 +77,10 @@ copy_write(void *job)
 }
 
 static void
-copy_done(void *queue, void *job)
+copy_done(void *, void *job)
 {
 	const struct copy *copy = job;
 
-	(void) queue;
 	if (copy->error < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "%s/%s cannot be written, so "
 		    "'corosync -t' does not show what has changed: %s", copy->dir, copy->name,
@@ -103,7 +102,7 @@ content_print(FILE *to, const struct daemon *d, enum reload_copy kind, const cha
 	const struct plan_view view = start_view(d->start);
 
 	if (kind == RELOAD_COPY_KEY) {
-		if (d->keys.own != NULL)
+		if (d->keys.own != nullptr)
 			(void) fwrite(crypto_print(d->keys.own), 1, CRYPTO_PRINT_BYTES, to);
 		return;
 	}
@@ -121,10 +120,10 @@ void
 reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *text, size_t len)
 {
 	struct copy *copy = calloc(1, sizeof *copy);
-	FILE *to = copy == NULL ? NULL : open_memstream(&copy->text, &copy->len);
+	FILE *to = copy == nullptr ? nullptr : open_memstream(&copy->text, &copy->len);
 	int r = -ENOMEM;
 
-	if (to != NULL) {
+	if (to != nullptr) {
 		content_print(to, d, kind, text, len);
 		r = fclose(to) == 0 ? 0 : -ENOMEM;
 		copy->job = (struct work_job) { .run = copy_write, .done = copy_done,
@@ -135,7 +134,7 @@ reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *tex
 	work_abandon(&queues[kind]);
 	if (r == 0)
 		r = work_add(&queues[kind], &copy->job);
-	else if (copy != NULL)
+	else if (copy != nullptr)
 		copy_free(copy);
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "There is no copy of the configuration for "
@@ -145,7 +144,7 @@ reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *tex
 void
 reload_plan_write(const struct daemon *d)
 {
-	reload_copy_write(d, RELOAD_COPY_PLAN, NULL, 0);
+	reload_copy_write(d, RELOAD_COPY_PLAN, nullptr, 0);
 }
 
 void
@@ -177,7 +176,7 @@ change_print(struct comparison *c, const struct config_change *change)
 	    "restart, all nodes together" };
 	const enum config_need need = config_change_needs(change, c->now, c->next);
 
-	if (c->changes != NULL)
+	if (c->changes != nullptr)
 		daemon_json_change(c->changes, change->key, need);
 	if (c->reload_count + c->restart_count == 0)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
@@ -219,8 +218,8 @@ is_key_file_new(const struct daemon *d, const struct crypto *key)
 	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
 	    copy_name[RELOAD_COPY_KEY]);
 	from = fopen(path, "re");
-	has_print = from != NULL && fread(print, sizeof print, 1, from) == 1;
-	if (from != NULL)
+	has_print = from != nullptr && fread(print, sizeof print, 1, from) == 1;
+	if (from != nullptr)
 		(void) fclose(from);
 	return has_print && memcmp(print, crypto_print(key), sizeof print) != 0;
 }
@@ -234,7 +233,7 @@ key_compare(const struct daemon *d, const struct reload_file *now, struct compar
 	struct crypto *next;
 	bool equal;
 
-	if (now->key == NULL || d->config.cipher != now->config.cipher
+	if (now->key == nullptr || d->config.cipher != now->config.cipher
 	    || daemon_key_load(&d->config, &next, why) < 0)
 		return;
 	equal = daemon_key_equal(now->key, next) && !(own_file && is_key_file_new(d, next));
@@ -272,7 +271,8 @@ reload_compare_print(struct daemon *d, struct json_object *changes)
 
 	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
 	    copy_name[RELOAD_COPY_USED]);
-	if (now != NULL && started != NULL && next != NULL && instance_is_running(&d->instance)
+	if (now != nullptr && started != nullptr && next != nullptr
+	    && instance_is_running(&d->instance)
 	    && access(path, R_OK) == 0) {
 		reload_file_load(now, path, d->start_dir);
 		comparison.now = started_load(d, started, now);
@@ -282,7 +282,7 @@ reload_compare_print(struct daemon *d, struct json_object *changes)
 				change_print(&comparison, &change);
 			key_compare(d, now, &comparison);
 			comparison.breaks_link = config_link_fault_new(&now->config, &d->config,
-			    &d->reports) != NULL;
+			    &d->reports) != nullptr;
 			comparison_end(&comparison);
 		}
 	}

@@ -52,7 +52,7 @@ reload_fixed_keep(const struct config *now, struct kv *keys, struct reload_file 
 		if (need == CONFIG_NEEDS_RELOAD)
 			continue;
 		text_add(&names, "%s%s", names.len > 0 ? ", " : "", change.key);
-		if (blocks && fixed->line == 0 && row != NULL)
+		if (blocks && fixed->line == 0 && row != nullptr)
 			fixed->line = config_key_line(&file->config, row->section, row->key);
 		fixed->splits |= need == CONFIG_NEEDS_STOP;
 		r = kv_get(keys, change.key, &value) < 0

@@ -77,7 +77,7 @@ subsys_obtain(struct config *config, const char *name)
 		if (strcmp(config->subsys[i].subsys, name) == 0)
 			return &config->subsys[i];
 	if (config->subsys_count == CONFIG_SUBSYS_MAX)
-		return NULL;
+		return nullptr;
 	log = &config->subsys[config->subsys_count++];
 	config_log_unset(log);
 	(void) snprintf(log->subsys, sizeof log->subsys, "%s", name);
@@ -112,12 +112,12 @@ subsystems_take(struct reload *reload, struct config *config, struct config_repo
 		const char *dot = strrchr(key, '.');
 		struct config_log *log;
 
-		if (row == NULL || row->effect != CONFIG_USED || strcmp(row->key, "subsys") == 0
+		if (row == nullptr || row->effect != CONFIG_USED || strcmp(row->key, "subsys") == 0
 		    || dot < key + strlen(SUBSYS_PREFIX))
 			continue;
 		subsys_name(reload, key, dot, name);
 		log = subsys_obtain(config, name);
-		if (log != NULL)
+		if (log != nullptr)
 			value_take(reload, config, row, log, key, reports);
 	}
 }
@@ -164,7 +164,7 @@ follow(void *argument)
 	struct config_reports reports = { .count = 0 };
 
 	reload->follow_due = false;
-	if (next == NULL || config_reports_init(&reports) < 0) {
+	if (next == nullptr || config_reports_init(&reports) < 0) {
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "Changed keys have no effect: %s",
 		    strerror(ENOMEM));
 		free(next);
@@ -226,7 +226,7 @@ on_changed(void *instance, const struct cs_store_change *change)
 	struct reload *reload = instance;
 	const struct config_key *row = config_change_row(change->key);
 
-	if (row == NULL || (row->is & CONFIG_RELOAD) == 0)
+	if (row == nullptr || (row->is & CONFIG_RELOAD) == 0)
 		return;
 	other_name_set(reload, row, change);
 	if (reload->follow_due)

@@ -22,12 +22,12 @@ reload_key_tell(const struct daemon *d, struct reload_file *file, struct cs_conf
 	if (!told->key_is_new)
 		return;
 	told->keeps_cipher = file->config.cipher == d->config.cipher;
-	told->key_is_heard = file->key != NULL
+	told->key_is_heard = file->key != nullptr
 	    ? crypto_recognises(file->key, d->strange, sizeof d->strange)
 	    : d->strange_ns != 0 && !crypto_is_sealed(d->strange, sizeof d->strange);
-	if (file->key == NULL)
+	if (file->key == nullptr)
 		text_add(print, "none");
-	for (size_t i = 0; file->key != NULL && i < CRYPTO_PRINT_BYTES; i++)
+	for (size_t i = 0; file->key != nullptr && i < CRYPTO_PRINT_BYTES; i++)
 		text_add(print, "%02x", crypto_print(file->key)[i]);
 }
 
@@ -38,17 +38,17 @@ reload_key_step(struct reload *reload, enum cs_key_step step)
 	struct reload_file *file = reload->next;
 	struct crypto *before = d->keys.other;
 
-	if (step == CS_KEY_ACCEPT && (file == NULL || !file->key_is_new))
+	if (step == CS_KEY_ACCEPT && (file == nullptr || !file->key_is_new))
 		return -EINVAL;
 	for (uint32_t link = 0; step == CS_KEY_GREET && link < NET_LINKS_MAX; link++)
-		if (links_net(shell_links(d->shell), link) != NULL)
+		if (links_net(shell_links(d->shell), link) != nullptr)
 			net_keys_greet(links_net(shell_links(d->shell), link));
 	if (step == CS_KEY_GREET || (step == CS_KEY_FORGET && !d->keys.has_other))
 		return 0;
 	d->keys.has_other = step == CS_KEY_ACCEPT;
-	d->keys.other = d->keys.has_other ? file->key : NULL;
+	d->keys.other = d->keys.has_other ? file->key : nullptr;
 	if (d->keys.has_other)
-		file->key = NULL;
+		file->key = nullptr;
 	shell_keys_set(d->shell, &d->keys);
 	(void) crypto_free(before);
 	return 0;
@@ -67,7 +67,7 @@ reload_key_use(struct daemon *d, const struct reload_file *file)
 	d->strange_ns = 0;
 	memset(d->strange, 0, sizeof d->strange);
 	shell_keys_set(d->shell, &d->keys);
-	if (d->keys.own == NULL)
+	if (d->keys.own == nullptr)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "This node sends its frames in clear now.");
 	else
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "This node encrypts its frames with the new "

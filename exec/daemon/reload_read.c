@@ -29,8 +29,8 @@ struct reading {
 struct reload_file *
 reload_file_free(struct reload_file *file)
 {
-	if (file == NULL)
-		return NULL;
+	if (file == nullptr)
+		return nullptr;
 	config_reports_done(&file->reports);
 	file->keys = kv_free(file->keys);
 	file->key = crypto_free(file->key);
@@ -39,7 +39,7 @@ reload_file_free(struct reload_file *file)
 	free(file->lookups.answers);
 	free(file->text);
 	free(file);
-	return NULL;
+	return nullptr;
 }
 
 /* Prepares the key, and clears the secret. */
@@ -66,9 +66,9 @@ reload_file_load(struct reload_file *file, const char *path, const char *start_d
 	if (r == 0)
 		r = config_load_text(&file->config, path, &file->reports, &file->text, &file->len);
 	key_take(file, start_dir);
-	file->keys = r == 0 ? kv_new(KV_CLIENT_BYTES_MAX) : NULL;
+	file->keys = r == 0 ? kv_new(KV_CLIENT_BYTES_MAX) : nullptr;
 	if (r == 0)
-		r = file->keys == NULL ? -ENOMEM : daemon_keys_of_file(file->keys, &file->config,
+		r = file->keys == nullptr ? -ENOMEM : daemon_keys_of_file(file->keys, &file->config,
 		    file->text, file->len);
 	file->result = r;
 }
@@ -84,7 +84,7 @@ entry_find(const struct reading *reading, size_t index)
 	/* An id that is derived from a name is not known yet. */
 	if (at < 0)
 		at = plan_entry_find(config, 0, member->address[0]);
-	return at < 0 ? NULL : &config->nodes[at];
+	return at < 0 ? nullptr : &config->nodes[at];
 }
 
 static int
@@ -97,7 +97,7 @@ name_resolve(struct reload_file *file, uint32_t link, const char *text)
 	if (resolve_numeric(text, CONFIG_IP_64, &numeric))
 		return 0;
 	answers = reallocarray(lookups->answers, lookups->answer_count + 1, sizeof *answers);
-	if (answers == NULL)
+	if (answers == nullptr)
 		return -ENOMEM;
 	lookups->answers = answers;
 	resolve_wait(text, local_ip_version(&file->config, link),
@@ -116,7 +116,8 @@ lookups_make(const struct reading *reading)
 	for (size_t i = 0; i < reading->member_count; i++) {
 		const struct config_node *next = entry_find(reading, i);
 
-		for (uint32_t link = 0; r == 0 && next != NULL && link < CONFIG_LINKS_MAX; link++) {
+		for (uint32_t link = 0; r == 0 && next != nullptr && link < CONFIG_LINKS_MAX;
+		    link++) {
 			const char *text = next->address[link];
 
 			if (text[0] == '\0' || strcmp(text, reading->member[i].address[link]) == 0)
@@ -128,7 +129,7 @@ lookups_make(const struct reading *reading)
 	if (r < 0 || !has_news)
 		return r;
 	file->lookups.machine = malloc(sizeof *file->lookups.machine);
-	return file->lookups.machine == NULL ? -ENOMEM : machine_read(file->lookups.machine);
+	return file->lookups.machine == nullptr ? -ENOMEM : machine_read(file->lookups.machine);
 }
 
 /* A link may close only if the others work now.  The ring is probing them meanwhile. */
@@ -139,14 +140,14 @@ paths_wait(const struct reading *reading)
 	unsigned int link_count = 0;
 	bool changes = false;
 
-	for (uint32_t link = 0; next != NULL && link < CONFIG_LINKS_MAX; link++) {
+	for (uint32_t link = 0; next != nullptr && link < CONFIG_LINKS_MAX; link++) {
 		if (now->address[link][0] == '\0')
 			continue;
 		link_count++;
 		changes |= strcmp(now->address[link], next->address[link]) != 0;
 	}
 	if (changes && link_count > 1)
-		(void) poll(NULL, 0, PATHS_MS);
+		(void) poll(nullptr, 0, PATHS_MS);
 }
 
 static void
@@ -167,7 +168,7 @@ reading_done(void *reload, void *job)
 	struct reading *reading = job;
 
 	reload_was_read(reload, reading->file);
-	reading->file = NULL;
+	reading->file = nullptr;
 }
 
 static void
@@ -207,7 +208,7 @@ reading_begin(struct reload *reload)
 	int r;
 
 	reading_end(reload);
-	if (reading == NULL || (reading->file = calloc(1, sizeof *reading->file)) == NULL) {
+	if (reading == nullptr || (reading->file = calloc(1, sizeof *reading->file)) == nullptr) {
 		free(reading);
 		return -ENOMEM;
 	}

@@ -29,7 +29,7 @@ is_tool(const struct ucred *peer)
 	if (peer->uid != 0 && peer->uid != geteuid())
 		return false;
 	proc_read(peer->pid, "comm", name, sizeof name);
-	return name[0] == '\0' || strstr(name, TOOLS_PREFIX) != NULL;
+	return name[0] == '\0' || strstr(name, TOOLS_PREFIX) != nullptr;
 }
 
 static size_t
@@ -49,7 +49,7 @@ ipc_admit(struct ipc_server *server, const struct ucred *peer)
 	const size_t fds = server->shared->fds_max, count = connections_count(server->shared);
 	const size_t room = fds - (fds / 2 < RESERVE_FDS ? fds / 2 : RESERVE_FDS);
 	const uint64_t *setting = server->config.clients_max;
-	const bool is_set = setting != NULL && *setting <= room;
+	const bool is_set = setting != nullptr && *setting <= room;
 	const size_t limit = is_set ? (size_t) *setting : room;
 
 	/* A reload may have lowered the limit below the count, so only descriptors limit tools. */

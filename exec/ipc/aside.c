@@ -104,7 +104,8 @@ ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 		return;
 	server->unseen_bytes = 0;
 	now_ns = clock_now_ns();
-	for (size_t i = 0; i < LOOK_CLIENTS && (conn = TAILQ_FIRST(&server->unread)) != NULL; i++) {
+	for (size_t i = 0; i < LOOK_CLIENTS && (conn = TAILQ_FIRST(&server->unread)) != nullptr;
+	    i++) {
 		ipc_aside_forget(conn);
 		if (conn->state == IPC_CONN_OPEN && look(conn, now_ns))
 			enlist(conn);

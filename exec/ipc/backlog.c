@@ -49,7 +49,7 @@ block_cost(size_t used)
 static bool
 block_has_room(const struct ipc_block *block, size_t len)
 {
-	return block != NULL && block->size - block->used >= HEAD_BYTES + len;
+	return block != nullptr && block->size - block->used >= HEAD_BYTES + len;
 }
 
 void
@@ -57,12 +57,12 @@ ipc_backlog_sweep(struct ipc_server *server, size_t bytes)
 {
 	struct ipc_block *block;
 
-	for (size_t freed = 0; freed < bytes && (block = server->spent) != NULL; free(block)) {
+	for (size_t freed = 0; freed < bytes && (block = server->spent) != nullptr; free(block)) {
 		server->spent = block->spent_next;
 		freed += block_cost(block->used);
 		(void) munmap(block->data, block->size);
 	}
-	if (server->spent != NULL)
+	if (server->spent != nullptr)
 		ipc_work(server);
 }
 
@@ -74,20 +74,20 @@ block_open(struct ipc_conn *conn, size_t len)
 	size_t size = conn->server->config.backlog_bytes_max / BLOCK_PARTS;
 	void *data;
 
-	if (block == NULL)
+	if (block == nullptr)
 		return -ENOMEM;
 	size = size < BLOCK_BYTES_MAX ? size : BLOCK_BYTES_MAX;
 	size = pages_round(size > HEAD_BYTES + len ? size : HEAD_BYTES + len);
 	ipc_backlog_sweep(conn->server, size);	/* Spent blocks must not add to the limit. */
-	data = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	data = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (data == MAP_FAILED) {
 		free(block);
 		return -ENOMEM;
 	}
 	(void) munlock(data, size);	/* The daemon's new mappings are locked. */
 	*block = (struct ipc_block) { .data = data, .writer = conn, .size = (uint32_t) size };
-	if (conn->block != NULL)
-		conn->block->writer = NULL;
+	if (conn->block != nullptr)
+		conn->block->writer = nullptr;
 	conn->block = block;
 	return 0;
 }
@@ -98,10 +98,10 @@ block_put(struct ipc_server *server, struct ipc_block *block)
 	cs_assert(block->users > 0);
 	if (--block->users > 0)
 		return;
-	if (block->writer != NULL)
-		block->writer->block = NULL;
+	if (block->writer != nullptr)
+		block->writer->block = nullptr;
 	if (server->last_block == block)
-		server->last_block = NULL;
+		server->last_block = nullptr;
 	cs_assert(server->stats.backlog_bytes >= block_cost(block->used));
 	server->stats.backlog_bytes -= block_cost(block->used);
 	block->spent_next = server->spent;
@@ -135,8 +135,8 @@ event_is_stored(const struct ipc_conn *conn, uint32_t function, const struct iov
 	const struct ipc_server *server = conn->server;
 	const struct ipc_run *run = conn->run_last;
 
-	return server->last_block != NULL
-	    && (run == NULL || run->block != server->last_block || run->to <= server->last_at)
+	return server->last_block != nullptr
+	    && (run == nullptr || run->block != server->last_block || run->to <= server->last_at)
 	    && last_event_is(server, function, iov, count, len);
 }
 
@@ -166,7 +166,7 @@ event_store(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, s
 static bool
 run_ends_at(const struct ipc_run *run, const struct ipc_block *block, uint32_t at)
 {
-	return run != NULL && run->block == block && run->to == at;
+	return run != nullptr && run->block == block && run->to == at;
 }
 
 /* The client's backlog goes on with the event that was stored last. */
@@ -195,7 +195,7 @@ run_remove(struct ipc_conn *conn)
 
 	STAILQ_REMOVE_HEAD(&conn->backlog, link);
 	if (conn->run_last == run) {
-		conn->run_last = NULL;
+		conn->run_last = nullptr;
 		TAILQ_REMOVE(&conn->server->behind, conn, behind_link);
 	}
 	conn->server->stats.backlog_bytes -= RUN_COST;
@@ -220,7 +220,7 @@ place_find(const struct ipc_conn *conn, uint32_t function, const struct iovec *i
 		return (struct place) { conn->server->last_block, conn->server->last_at, true };
 	if (block_has_room(conn->block, len))
 		return (struct place) { conn->block, conn->block->used, false };
-	return (struct place) { NULL, 0, false };
+	return (struct place) { nullptr, 0, false };
 }
 
 size_t
@@ -238,18 +238,18 @@ ipc_backlog_add(struct ipc_conn *conn, uint32_t function, const struct iovec *io
     size_t len)
 {
 	const struct place place = place_find(conn, function, iov, count, len);
-	struct ipc_run *run = NULL;
+	struct ipc_run *run = nullptr;
 
 	if (!run_ends_at(conn->run_last, place.block, place.at)) {
 		run = malloc(sizeof *run);
-		if (run == NULL || (place.block == NULL && block_open(conn, len) < 0)) {
+		if (run == nullptr || (place.block == nullptr && block_open(conn, len) < 0)) {
 			free(run);
 			return -ENOMEM;
 		}
 	}
 	if (!place.stored)
 		event_store(conn, function, iov, count, len);
-	if (run != NULL)
+	if (run != nullptr)
 		run_begin(conn, run);
 	conn->run_last->to += HEAD_BYTES + (uint32_t) len;
 	conn->backlog_bytes += HEAD_BYTES + len;
@@ -266,7 +266,7 @@ ipc_backlog_move(struct ipc_conn *conn, size_t bytes)
 	uint32_t head[2];
 	int r;
 
-	for (size_t moved = 0; moved < bytes && (run = STAILQ_FIRST(&conn->backlog)) != NULL;) {
+	for (size_t moved = 0; moved < bytes && (run = STAILQ_FIRST(&conn->backlog)) != nullptr;) {
 		memcpy(head, run->block->data + run->from, HEAD_BYTES);
 		iov = (struct iovec) { .iov_base = run->block->data + run->from + HEAD_BYTES,
 		    .iov_len = head[1] };
@@ -291,9 +291,9 @@ ipc_backlog_drop(struct ipc_conn *conn)
 {
 	while (!STAILQ_EMPTY(&conn->backlog))
 		run_remove(conn);
-	if (conn->block != NULL)
-		conn->block->writer = NULL;
-	conn->block = NULL;
+	if (conn->block != nullptr)
+		conn->block->writer = nullptr;
+	conn->block = nullptr;
 	conn->backlog_bytes = 0;
 	conn->stats.queued = 0;
 	ipc_backlog_sweep(conn->server, 1);

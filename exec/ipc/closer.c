@@ -82,7 +82,7 @@ closer_thread(void *argument)
 		(void) __atomic_sub_fetch(&closer->open, 1, __ATOMIC_SEQ_CST);
 	}
 	closer_leave(closer);
-	return NULL;
+	return nullptr;
 }
 
 static int
@@ -110,7 +110,7 @@ closer_new(ipc_thread_start_fn thread_start, struct closer **ret_closer)
 	struct closer *closer = calloc(1, sizeof *closer);
 	int ends[2], r = 0;
 
-	if (closer == NULL)
+	if (closer == nullptr)
 		return -ENOMEM;
 	if (pipe2(ends, O_CLOEXEC) < 0) {
 		r = -errno;
@@ -137,11 +137,11 @@ closer_new(ipc_thread_start_fn thread_start, struct closer **ret_closer)
 struct closer *
 closer_free(struct closer *closer)
 {
-	if (closer == NULL)
-		return NULL;
+	if (closer == nullptr)
+		return nullptr;
 	(void) close(closer->write_fd);
 	closer_leave(closer);
-	return NULL;
+	return nullptr;
 }
 
 int

@@ -65,7 +65,7 @@ ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd
 
 	if (r < 0)
 		return r;
-	map = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, memory_fd, 0);
+	map = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, memory_fd, 0);
 	if (map == MAP_FAILED)
 		return -errno;
 	/* A child process would keep the memory of a client that has ended. */
@@ -139,7 +139,7 @@ batch_publish(struct ipc_shared *shared)
 {
 	struct ipc_conn *conn;
 
-	while ((conn = shared->batch) != NULL) {
+	while ((conn = shared->batch) != nullptr) {
 		shared->batch = conn->batch_next;
 		conn->batch_bytes = 0;
 		conn_bell(conn);
@@ -237,7 +237,7 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 		return -ENOBUFS;
 	if (len > ipc_ring_record_max(&conn->to_client))
 		return -EMSGSIZE;
-	if (server->shared->batch != NULL && server->shared->batch->server != server)
+	if (server->shared->batch != nullptr && server->shared->batch->server != server)
 		batch_publish(server->shared);
 	if (STAILQ_EMPTY(&conn->backlog))
 		r = ipc_ring_append(&conn->to_client, function, iov, count, 0);
@@ -278,7 +278,7 @@ reply_publish(struct ipc_conn *conn)
 	batch_publish(conn->server->shared);
 	__atomic_store_n(word, conn->call_sequence, __ATOMIC_SEQ_CST);
 	if (!client_looks(conn))
-		(void) syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
+		(void) syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, nullptr, nullptr, 0);
 }
 
 void
@@ -308,7 +308,7 @@ conn_call(struct ipc_conn *conn, const struct ipc_ring_record *record, const uin
 	struct ipc_server *server = conn->server;
 	uint32_t head[2];
 
-	_Static_assert(sizeof head == IPC_CALL_HEAD_BYTES, "sequence and processor");
+	static_assert(sizeof head == IPC_CALL_HEAD_BYTES, "sequence and processor");
 	if (record->len < IPC_CALL_HEAD_BYTES
 	    || record->len > IPC_CALL_HEAD_BYTES + IPC_CALL_BYTES_MAX || conn->call_pending) {
 		ipc_conn_garbage(conn, "call");
@@ -326,7 +326,7 @@ conn_call(struct ipc_conn *conn, const struct ipc_ring_record *record, const uin
 	conn->call_runs = false;
 	if (!conn->answered)
 		return;
-	if (server->handlers.answering != NULL)
+	if (server->handlers.answering != nullptr)
 		server->handlers.answering(server->host);
 	reply_publish(conn);
 }
@@ -443,7 +443,7 @@ conn_take(struct ipc_conn *conn)
 	conn_drain(conn);
 	ipc_ring_release(&conn->to_daemon);
 	conn_wear(conn);
-	if (conn->stats.requests != requests && conn->server->handlers.taken != NULL)
+	if (conn->stats.requests != requests && conn->server->handlers.taken != nullptr)
 		conn->server->handlers.taken(conn->server->host, conn,
 		    conn->stats.requests - requests, conn->to_daemon.at - at);
 }
@@ -483,7 +483,7 @@ ipc_conn_stats_clear(struct ipc_conn *conn)
 uint64_t
 ipc_conn_unread_bytes(const struct ipc_conn *conn)
 {
-	uint32_t used = conn->page == NULL ? 0 : ipc_ring_used(&conn->to_client);
+	uint32_t used = conn->page == nullptr ? 0 : ipc_ring_used(&conn->to_client);
 
 	/* The client writes the tail, so the number can be impossible. */
 	return conn->backlog_bytes + (used <= conn->to_client.size ? used : 0);

@@ -51,7 +51,7 @@
 #define IPC_TRIM_BYTES		16384u	/* so much traffic is not worth trimming a ring */
 #define IPC_BELL_TRIES_MAX	1000u	/* ticks */
 
-_Static_assert(IPC_RECORD_BYTES_MAX > 1048576u + 1024u, "a message of 1 MiB is one record");
+static_assert(IPC_RECORD_BYTES_MAX > 1048576u + 1024u, "a message of 1 MiB is one record");
 
 enum ipc_conn_state { IPC_CONN_HELLO, IPC_CONN_OPEN, IPC_CONN_CLOSING };
 enum ipc_watch { IPC_WATCH_NONE, IPC_WATCH_LOOP, IPC_WATCH_CROWD };

@@ -16,7 +16,6 @@
 #ifndef IPC_IPC_H
 #define IPC_IPC_H
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -76,8 +75,8 @@ void ipc_batch_end(struct ipc_shared *shared);
 
 /* The time that clients get for their hello and for reading.  Tests let it pass as they like. */
 struct ipc_clock {
-	__typeof__(qb_loop_timer_add) *timer_add;
-	__typeof__(qb_loop_timer_del) *timer_del;
+	typeof(qb_loop_timer_add) *timer_add;
+	typeof(qb_loop_timer_del) *timer_del;
 };
 
 struct ipc_config {

@@ -116,7 +116,7 @@ ipc_conn_rung(struct ipc_conn *conn, size_t bells)
 void
 ipc_server_turned(struct ipc_server *server)
 {
-	if (server->handlers.turned != NULL)
+	if (server->handlers.turned != nullptr)
 		server->handlers.turned(server->host);
 }
 
@@ -127,7 +127,7 @@ ipc_server_init(struct ipc_server *server, qb_loop_t *loop, const struct ipc_con
 	static const struct ipc_clock of_loop = { qb_loop_timer_add, qb_loop_timer_del };
 
 	*server = (struct ipc_server) { .loop = loop, .config = *config, .handlers = *handlers,
-	    .host = host, .clock = config->clock != NULL ? config->clock : &of_loop,
+	    .host = host, .clock = config->clock != nullptr ? config->clock : &of_loop,
 	    .abstract = { .server = server, .fd = -1 }, .file = { .server = server, .fd = -1 },
 	    .work_fd = -1, .tick_fd = -1, .signpost_fd = -1, .crowd_fd = -1 };
 	(void) snprintf(server->name, sizeof server->name, "%s", config->name);
@@ -145,7 +145,7 @@ ipc_server_end(struct ipc_server *server)
 {
 	struct ipc_conn *conn;
 
-	while ((conn = TAILQ_FIRST(&server->conns)) != NULL)
+	while ((conn = TAILQ_FIRST(&server->conns)) != nullptr)
 		conn_close(conn);
 	ipc_backlog_sweep(server, SIZE_MAX);
 	if (server->congested && !server->check_due)

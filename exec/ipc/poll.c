@@ -92,7 +92,7 @@ look(struct ipc_server *server, size_t count_max)
 	TAILQ_FOREACH(conn, &server->queue[IPC_QUEUE_POLLED], queue_link)
 		if (++count == count_max)
 			break;
-	while (count-- > 0 && (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_POLLED])) != NULL)
+	while (count-- > 0 && (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_POLLED])) != nullptr)
 		ipc_turn(conn);
 	ipc_congestion_check(server);
 }
@@ -131,7 +131,7 @@ ipc_tick(struct ipc_server *server)
 	if (server->bells_owed)
 		bells_repeat(server);
 	if ((server->bells_owed || !TAILQ_EMPTY(polled)) && !ipc_tick_wanted(server))
-		while ((conn = TAILQ_FIRST(polled)) != NULL)
+		while ((conn = TAILQ_FIRST(polled)) != nullptr)
 			conn_sleep(conn, IPC_QUEUE_NONE);
 	ipc_server_turned(server);
 }

@@ -33,7 +33,8 @@ ipc_queue_work(struct ipc_server *server)
 
 	server->work_due = false;
 	server->stats.wakes++;
-	for (size_t i = 0; i < IPC_TURN_CONNECTIONS && (conn = TAILQ_FIRST(ready)) != NULL; i++) {
+	for (size_t i = 0; i < IPC_TURN_CONNECTIONS && (conn = TAILQ_FIRST(ready)) != nullptr;
+	    i++) {
 		ipc_queue_move(conn, IPC_QUEUE_NONE);
 		ipc_turn(conn);
 	}
@@ -50,8 +51,8 @@ ipc_server_kick(struct ipc_server *server)
 
 	if (server->held)
 		return;
-	while ((conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_STARVED])) != NULL
-	    || (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_BLOCKED])) != NULL)
+	while ((conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_STARVED])) != nullptr
+	    || (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_BLOCKED])) != nullptr)
 		ipc_queue_move(conn, IPC_QUEUE_READY);
 }
 

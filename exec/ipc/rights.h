@@ -7,7 +7,6 @@
  */
 #ifndef IPC_RIGHTS_H
 #define IPC_RIGHTS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/socket.h>
 

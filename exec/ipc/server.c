@@ -36,7 +36,7 @@ ipc_conn_socket_close(struct ipc_conn *conn)
 void
 ipc_conn_release(struct ipc_conn *conn)
 {
-	if (conn->page != NULL)
+	if (conn->page != nullptr)
 		(void) munmap(conn->page, conn->map_bytes);
 	free(conn);
 }
@@ -75,7 +75,7 @@ struct hello {
 static int
 hello_receive(struct ipc_conn *conn, struct hello *hello)
 {
-	uint8_t bytes[sizeof hello->words + 1] = { 0 };
+	uint8_t bytes[sizeof hello->words + 1] = {};
 	int fds[RIGHTS_MAX];
 	size_t count;
 	bool lost;
@@ -223,8 +223,8 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 	r = server->handlers.authorise(server->host, peer->uid, peer->gid, peer->pid);
 	if (r == 0 && !ipc_admit(server, peer))
 		r = -EMFILE;
-	conn = r == 0 ? calloc(1, sizeof *conn) : NULL;
-	if (conn == NULL) {
+	conn = r == 0 ? calloc(1, sizeof *conn) : nullptr;
+	if (conn == nullptr) {
 		r = r == 0 ? -ENOMEM : r;
 		server->stats.refused++;
 		/* Missing permission and missing room have been logged already, with a limit. */
@@ -279,7 +279,7 @@ accept_starved(struct ipc_listener *listener)
 
 	if (server->shared->spare_fd >= 0)
 		(void) close(server->shared->spare_fd);
-	fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	fd = accept4(listener->fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	if (fd >= 0) {
 		(void) welcome_send(fd, -EMFILE, -1);
 		ipc_socket_close(server, fd);
@@ -297,7 +297,7 @@ accept_starved(struct ipc_listener *listener)
 }
 
 static int32_t
-listen_ready(int32_t listen_fd, int32_t revents, void *data)
+listen_ready(int32_t listen_fd, int32_t, void *data)
 {
 	struct ipc_listener *listener = data;
 	struct ipc_server *server = listener->server;
@@ -305,9 +305,8 @@ listen_ready(int32_t listen_fd, int32_t revents, void *data)
 	socklen_t len = sizeof peer;
 	int fd;
 
-	(void) revents;
 	for (int i = 0; i < ACCEPTS_MAX; i++) {
-		fd = accept4(listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+		fd = accept4(listen_fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (fd < 0 && (errno == EMFILE || errno == ENFILE)) {
 			accept_starved(listener);
 			return 0;
@@ -377,7 +376,7 @@ server_start(struct ipc_server *server, const struct ipc_config *config)
 	int r;
 
 	server->shared = config->shared;
-	if (config->shared == NULL) {
+	if (config->shared == nullptr) {
 		r = ipc_shared_new(config->thread_start, &server->shared);
 		if (r < 0)
 			return r;
@@ -397,7 +396,7 @@ ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 	if (strlen(config->name) >= sizeof server->name)
 		return -ENAMETOOLONG;
 	server = calloc(1, sizeof *server);
-	if (server == NULL)
+	if (server == nullptr)
 		return -ENOMEM;
 	ipc_server_init(server, loop, config, handlers, host);
 	r = server_start(server, config);
@@ -405,7 +404,7 @@ ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 		(void) ipc_server_free(server);
 		return r;
 	}
-	if (server->shared->socket_dir != NULL)
+	if (server->shared->socket_dir != nullptr)
 		file_listen(server, server->shared->socket_dir);
 	ipc_signpost_open(server);
 	*ret_server = server;
@@ -435,7 +434,7 @@ listen_close(struct ipc_listener *listener)
 		return;
 	(void) shutdown(listener->fd, SHUT_RDWR);
 	for (int i = 0; i <= LISTEN_BACKLOG; i++) {
-		fd = accept4(listener->fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+		fd = accept4(listener->fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (fd < 0)
 			break;
 		ipc_socket_close(server, fd);
@@ -446,8 +445,8 @@ listen_close(struct ipc_listener *listener)
 struct ipc_server *
 ipc_server_free(struct ipc_server *server)
 {
-	if (server == NULL)
-		return NULL;
+	if (server == nullptr)
+		return nullptr;
 	ipc_server_end(server);
 	server_fd_close(server, server->signpost_fd);
 	listen_close(&server->file);
@@ -455,10 +454,10 @@ ipc_server_free(struct ipc_server *server)
 	server_fd_close(server, server->crowd_fd);
 	server_fd_close(server, server->tick_fd);
 	server_fd_close(server, server->work_fd);
-	if (server->shared != NULL)
+	if (server->shared != nullptr)
 		TAILQ_REMOVE(&server->shared->servers, server, link);
-	if (server->config.shared == NULL)
+	if (server->config.shared == nullptr)
 		(void) ipc_shared_free(server->shared);
 	free(server);
-	return NULL;
+	return nullptr;
 }

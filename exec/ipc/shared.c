@@ -18,14 +18,14 @@ ipc_shared_new(ipc_thread_start_fn thread_start, struct ipc_shared **ret_shared)
 	struct rlimit files = { .rlim_cur = INT_MAX };
 	int r = -ENOMEM;
 
-	if (shared == NULL)
+	if (shared == nullptr)
 		return r;
 	(void) getrlimit(RLIMIT_NOFILE, &files);
 	shared->fds_max = files.rlim_cur < INT_MAX ? (size_t) files.rlim_cur : INT_MAX;
 	shared->spare_fd = -1;
 	TAILQ_INIT(&shared->servers);
 	shared->record = malloc(IPC_RECORD_BYTES_MAX);
-	if (shared->record != NULL)
+	if (shared->record != nullptr)
 		r = closer_new(thread_start, &shared->closer);
 	if (r == 0) {
 		shared->spare_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -41,15 +41,15 @@ ipc_shared_new(ipc_thread_start_fn thread_start, struct ipc_shared **ret_shared)
 struct ipc_shared *
 ipc_shared_free(struct ipc_shared *shared)
 {
-	if (shared == NULL)
-		return NULL;
+	if (shared == nullptr)
+		return nullptr;
 	cs_assert(TAILQ_EMPTY(&shared->servers));
 	shared->closer = closer_free(shared->closer);
 	if (shared->spare_fd >= 0)
 		(void) close(shared->spare_fd);
 	free(shared->record);
 	free(shared);
-	return NULL;
+	return nullptr;
 }
 
 void

@@ -44,16 +44,15 @@ signpost_close(struct ipc_server *server)
 }
 
 static int32_t
-signpost_ready(int32_t listen_fd, int32_t revents, void *data)
+signpost_ready(int32_t listen_fd, int32_t, void *data)
 {
 	struct ipc_server *server = data;
 	struct ucred peer;
 	socklen_t len = sizeof peer;
 	int fd;
 
-	(void) revents;
 	for (int i = 0; i < SIGNPOST_TURN; i++) {
-		fd = accept4(listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+		fd = accept4(listen_fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (fd < 0 && (errno == EMFILE || errno == ENFILE))
 			signpost_close(server);	/* otherwise the main loop would spin */
 		if (fd < 0)
@@ -73,7 +72,7 @@ ipc_signpost_open(struct ipc_server *server)
 	int fd;
 
 	/* That daemon has no instances.  Its address is the name, filled up with NULs. */
-	if (strchr(server->name, '.') != NULL)
+	if (strchr(server->name, '.') != nullptr)
 		return;
 	memcpy(address.sun_path + 1, server->name, strlen(server->name));
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

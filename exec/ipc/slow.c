@@ -107,7 +107,7 @@ ipc_slow_begin(struct ipc_conn *conn)
 static struct ipc_conn *
 culprit(const struct ipc_server *server)
 {
-	struct ipc_conn *conn, *reader = NULL, *paused = NULL, *stuck = NULL, *other;
+	struct ipc_conn *conn, *reader = nullptr, *paused = nullptr, *stuck = nullptr, *other;
 	const uint64_t room = pauses_room(server);
 	uint64_t readers_bytes = 0;
 	bool fit = true;
@@ -116,7 +116,7 @@ culprit(const struct ipc_server *server)
 		struct ipc_conn **largest = conn_is_stuck(conn) ? &stuck
 		    : conn_pauses(conn) ? &paused : &reader;
 
-		if (*largest == NULL || conn->backlog_bytes > (*largest)->backlog_bytes)
+		if (*largest == nullptr || conn->backlog_bytes > (*largest)->backlog_bytes)
 			*largest = conn;
 		if (largest == &reader)
 			readers_bytes += conn->backlog_bytes;
@@ -124,8 +124,8 @@ culprit(const struct ipc_server *server)
 			fit = false;
 	}
 	fit = fit && server->stats.backlog_bytes <= room + readers_bytes;
-	other = stuck != NULL ? stuck : paused;
-	return other == NULL || (fit && reader != NULL) ? reader : other;
+	other = stuck != nullptr ? stuck : paused;
+	return other == nullptr || (fit && reader != nullptr) ? reader : other;
 }
 
 pid_t
@@ -133,13 +133,13 @@ ipc_server_laggard(const struct ipc_server *server)
 {
 	const struct ipc_conn *conn = culprit(server);
 
-	return conn == NULL ? 0 : conn->pid;
+	return conn == nullptr ? 0 : conn->pid;
 }
 
 static void
 lag_tell(const struct ipc_conn *conn, bool disconnected)
 {
-	if (conn->server->handlers.lags != NULL)
+	if (conn->server->handlers.lags != nullptr)
 		conn->server->handlers.lags(conn->server->host, conn->pid, disconnected);
 }
 
@@ -176,12 +176,12 @@ shared_bytes(const struct ipc_server *server)
 static struct ipc_server *
 fullest(const struct ipc_server *server)
 {
-	struct ipc_server *each, *ret = NULL;
+	struct ipc_server *each, *ret = nullptr;
 
 	TAILQ_FOREACH(each, &server->shared->servers, link) {
 		if (each->stats.backlog_bytes == 0)
 			continue;
-		if (ret == NULL || each->config.gives_way > ret->config.gives_way
+		if (ret == nullptr || each->config.gives_way > ret->config.gives_way
 		    || (each->config.gives_way == ret->config.gives_way
 		    && each->stats.backlog_bytes > ret->stats.backlog_bytes))
 			ret = each;
@@ -201,7 +201,7 @@ ipc_backlog_room(struct ipc_conn *conn, uint32_t function, const struct iovec *i
 	    && shared_bytes(server) + ipc_backlog_cost(conn, function, iov, count, len)
 	    > server->config.backlog_bytes_max) {
 		victim = culprit(fullest(server));
-		cs_assert(victim != NULL);
+		cs_assert(victim != nullptr);
 		slow_cut(victim);
 	}
 	return !conn->cut;
@@ -267,7 +267,7 @@ reader_tell(struct ipc_server *server)
 {
 	struct ipc_conn *conn = culprit(server);
 
-	if (conn == NULL || conn->slow.still != 0 || conn->slow_told)
+	if (conn == nullptr || conn->slow.still != 0 || conn->slow_told)
 		return;
 	conn->slow_told = true;
 	server->slow_told = true;
@@ -307,11 +307,12 @@ readers_check(struct ipc_server *server)
 	struct ipc_conn *conn, *next;
 
 	server->checks++;
-	for (conn = TAILQ_FIRST(&server->behind); conn != NULL; conn = next) {
+	for (conn = TAILQ_FIRST(&server->behind); conn != nullptr; conn = next) {
 		next = TAILQ_NEXT(conn, behind_link);
 		conn_check(conn);
 	}
-	while (memory_is_short(server) && (conn = culprit(server)) != NULL && conn_is_stuck(conn))
+	while (memory_is_short(server) && (conn = culprit(server)) != nullptr
+	    && conn_is_stuck(conn))
 		slow_cut(conn);
 	if (memory_is_short(server) && server->checks % CHECKS == 0)
 		reader_tell(server);

@@ -91,7 +91,7 @@ ipc_trim_work(struct ipc_server *server)
 
 	for (size_t bytes = 0; server->worn_due > 0 && bytes < IPC_SWEEP_BYTES;) {
 		conn = TAILQ_FIRST(&server->worn);
-		if (conn == NULL) {
+		if (conn == nullptr) {
 			server->worn_due = 0;
 			break;
 		}

@@ -20,7 +20,7 @@
 
 #define LOOP_SOCKETS_MAX	8u
 
-_Static_assert(EPOLLIN == POLLIN, "both kinds of events are read in the same way");
+static_assert(EPOLLIN == POLLIN, "both kinds of events are read in the same way");
 
 void
 ipc_work(struct ipc_server *server)
@@ -32,12 +32,11 @@ ipc_work(struct ipc_server *server)
 }
 
 static int32_t
-work_ready(int32_t fd, int32_t revents, void *data)
+work_ready(int32_t fd, int32_t, void *data)
 {
 	struct ipc_server *server = data;
 	eventfd_t value;
 
-	(void) revents;
 	(void) eventfd_read(fd, &value);
 	server->stats.system_calls++;
 	ipc_queue_work(server);
@@ -56,17 +55,16 @@ ipc_tick_wanted(struct ipc_server *server)
 	if (server->ticks)
 		return true;
 	server->stats.system_calls++;
-	server->ticks = timerfd_settime(server->tick_fd, 0, &when, NULL) == 0;
+	server->ticks = timerfd_settime(server->tick_fd, 0, &when, nullptr) == 0;
 	return server->ticks;
 }
 
 static int32_t
-tick_ready(int32_t fd, int32_t revents, void *data)
+tick_ready(int32_t fd, int32_t, void *data)
 {
 	struct ipc_server *server = data;
 	uint64_t count;
 
-	(void) revents;
 	server->stats.wakes++;
 	server->stats.system_calls++;
 	if (read(fd, &count, sizeof count) > 0)
@@ -75,12 +73,11 @@ tick_ready(int32_t fd, int32_t revents, void *data)
 }
 
 static int32_t
-conn_ready(int32_t fd, int32_t revents, void *data)
+conn_ready(int32_t, int32_t revents, void *data)
 {
 	struct ipc_conn *conn = data;
 	struct ipc_server *server = conn->server;
 
-	(void) fd;
 	ipc_conn_socket(conn, revents);
 	ipc_server_turned(server);
 	return 0;
@@ -89,13 +86,12 @@ conn_ready(int32_t fd, int32_t revents, void *data)
 /* The turn of one connection never frees another one.  Sockets that do not fit into this call are
  * the first of the next one. */
 static int32_t
-crowd_ready(int32_t fd, int32_t revents, void *data)
+crowd_ready(int32_t fd, int32_t, void *data)
 {
 	struct epoll_event events[IPC_TURN_CONNECTIONS];
 	const int count = epoll_wait(fd, events, IPC_TURN_CONNECTIONS, 0);
 	struct ipc_server *server = data;
 
-	(void) revents;
 	server->stats.system_calls++;
 	for (int i = 0; i < count; i++)
 		ipc_conn_socket(events[i].data.ptr, (int32_t) events[i].events);
@@ -158,7 +154,7 @@ ipc_watch_remove(struct ipc_conn *conn)
 		(void) qb_loop_poll_del(server->loop, conn->fd);
 		server->loop_count--;
 	} else if (conn->watch == IPC_WATCH_CROWD) {
-		(void) epoll_ctl(server->crowd_fd, EPOLL_CTL_DEL, conn->fd, NULL);
+		(void) epoll_ctl(server->crowd_fd, EPOLL_CTL_DEL, conn->fd, nullptr);
 	}
 	conn->watch = IPC_WATCH_NONE;
 }

@@ -8,7 +8,6 @@
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -40,7 +39,7 @@ static int
 program_execute(char *argument, const int fds[LASTWORD_FD_COUNT], pid_t *ret_pid)
 {
 	char path[PATH_MAX], name[] = LASTWORD_NAME;
-	char *const argv[] = { name, argument, NULL }, *const environment[] = { NULL };
+	char *const argv[] = { name, argument, nullptr }, *const environment[] = { nullptr };
 	posix_spawn_file_actions_t actions;
 	posix_spawnattr_t attributes;
 	sigset_t all;
@@ -92,7 +91,7 @@ static int
 program_make(struct last_words *words)
 {
 	int daemon_fd = (int) syscall(SYS_pidfd_open, getpid(), 0u), bell[2], r;
-	struct sched_param priority = { 0 };
+	struct sched_param priority = {};
 
 	if (daemon_fd < 0)
 		return -errno;
@@ -143,7 +142,7 @@ page_make(struct last_words *words)
 		return -errno;
 	words->page = MAP_FAILED;
 	if (ftruncate(words->page_fd, sizeof *words->page) == 0)
-		words->page = mmap(NULL, sizeof *words->page, PROT_READ | PROT_WRITE, MAP_SHARED,
+		words->page = mmap(nullptr, sizeof *words->page, PROT_READ | PROT_WRITE, MAP_SHARED,
 		    words->page_fd, 0);
 	if (words->page == MAP_FAILED) {
 		r = -errno;
@@ -166,7 +165,7 @@ last_words_new(struct last_words **ret_words)
 	struct last_words *words = calloc(1, sizeof *words);
 	int r;
 
-	if (words == NULL)
+	if (words == nullptr)
 		return -ENOMEM;
 	r = page_make(words);
 	if (r < 0) {
@@ -199,7 +198,7 @@ last_words_renew(struct last_words *words)
 	if (__atomic_load_n(&sent, __ATOMIC_ACQUIRE))
 		return 0;
 	if (words->pid != 0) {
-		r = waitpid(words->pid, NULL, WNOHANG);
+		r = waitpid(words->pid, nullptr, WNOHANG);
 		/* ECHILD: an engine that waits for any child has reaped this one. */
 		if (r == 0 || (r < 0 && errno != ECHILD))
 			return 0;
@@ -247,8 +246,8 @@ last_words_silence(struct last_words *words)
 struct last_words *
 last_words_free(struct last_words *words)
 {
-	if (words == NULL)
-		return NULL;
+	if (words == nullptr)
+		return nullptr;
 	last_words_silence(words);
 	if (bell_fd >= 0)
 		(void) close(bell_fd);
@@ -257,5 +256,5 @@ last_words_free(struct last_words *words)
 	(void) munmap(words->page, sizeof *words->page);
 	(void) close(words->page_fd);
 	free(words);
-	return NULL;
+	return nullptr;
 }

@@ -9,7 +9,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -101,7 +100,7 @@ owner_wait(void *argument)
 
 	(void) pthread_mutex_lock(&page->alive);
 	(void) eventfd_write(released_fd, 1);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns false if it cannot wait. */
@@ -131,16 +130,16 @@ page_map(void)
 	size_t size;
 
 	if (fstat(LASTWORD_FD_PAGE, &status) < 0 || status.st_size < (off_t) sizeof *page)
-		return NULL;
+		return nullptr;
 	size = (size_t) status.st_size;
-	page = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, LASTWORD_FD_PAGE, 0);
+	page = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, LASTWORD_FD_PAGE, 0);
 	if (page == MAP_FAILED)
-		return NULL;
+		return nullptr;
 	if (page->format == LASTWORD_FORMAT && page->size == size
 	    && size == sizeof(struct last_words_page))
 		return page;
 	(void) munmap(page, size);
-	return NULL;
+	return nullptr;
 }
 
 /* With the daemon's priority the message is also sent in time on a busy machine. */
@@ -195,12 +194,12 @@ main(int argc, char **argv)
 		return 2;
 	}
 	page = page_map();
-	if (page == NULL)
+	if (page == nullptr)
 		return 1;
 	/* The thread inherits the priority.  Without it the death is known by the pidfd. */
 	priority_take(page);
 	released_fd = eventfd(0, EFD_CLOEXEC);
-	(void) pthread_create(&thread, NULL, owner_wait, page);
+	(void) pthread_create(&thread, nullptr, owner_wait, page);
 	if (!death_wait())
 		return 1;
 	message_send(message_find(page));

@@ -50,7 +50,7 @@ answers_take(struct routing *r, struct answers *a, uint32_t sent_us)
 			a->missed &= ~(UINT64_C(1) << age);
 	a->delay_ns = US_NS * (uint32_t) (r->now_ns / US_NS - sent_us);
 	if (a != r->last) {
-		r->other_ns = r->last != NULL ? r->last->delay_ns : 0;
+		r->other_ns = r->last != nullptr ? r->last->delay_ns : 0;
 		r->last = a;
 	}
 	r->common_ns = (r->common_ns + ns_sooner(ns_sooner(a->delay_ns, r->other_ns),

@@ -84,7 +84,7 @@ round_next(const struct routing *r, enum path_urge *ret_urge, uint64_t *ret_time
 {
 	const uint64_t routine_ns = budget_due_ns(r, RANK_ROUTINE);
 	const uint64_t doubt_ns = budget_due_ns(r, RANK_DOUBT);
-	struct paths *next = NULL;
+	struct paths *next = nullptr;
 
 	*ret_timer_ns = NEVER;
 	for (size_t i = 0; i < r->member_count; i++) {
@@ -95,7 +95,7 @@ round_next(const struct routing *r, enum path_urge *ret_urge, uint64_t *ret_time
 		due_ns = ns_later(due_ns, urge == URGE_DOUBT ? doubt_ns : routine_ns);
 		*ret_timer_ns = ns_sooner(*ret_timer_ns, ns_later(due_ns, r->now_ns)
 		    + (urge == URGE_CALM ? r->heartbeat_ns : 0));
-		if (due_ns <= r->now_ns && (next == NULL || paths->round_ns < next->round_ns)) {
+		if (due_ns <= r->now_ns && (next == nullptr || paths->round_ns < next->round_ns)) {
 			next = paths;
 			*ret_urge = urge;
 		}

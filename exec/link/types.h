@@ -5,7 +5,6 @@
  */
 #ifndef LINK_TYPES_H
 #define LINK_TYPES_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TOTEM_NODES_MAX		128u	/* members of one ring */

@@ -29,7 +29,7 @@
 #define LOG_TAG_BYTES_MAX	16
 #define SYSLOG_PATH		"/dev/log"
 
-_Static_assert(LOG_PIECE_BYTES_MAX + sizeof "... " <= LOG_QUEUE_TEXT_BYTES, "pieces fit");
+static_assert(LOG_PIECE_BYTES_MAX + sizeof "... " <= LOG_QUEUE_TEXT_BYTES, "pieces fit");
 
 /* The least urgent priority of each target that a subsystem's lines still go to; -1: none. */
 struct subsys {
@@ -125,10 +125,8 @@ qb_filter(struct qb_log_callsite *cs)
 }
 
 static void
-qb_line(int32_t target, struct qb_log_callsite *cs, struct timespec *timestamp, const char *text)
+qb_line(int32_t, struct qb_log_callsite *cs, struct timespec *, const char *text)
 {
-	(void) target;
-	(void) timestamp;
 	log_write(LOG_SUBSYS_QB, cs->priority, cs->function, cs->filename, (int) cs->lineno, "%s",
 	    text);
 }
@@ -143,7 +141,7 @@ qb_begin(const char *ident)
 	(void) qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
 	(void) qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_ENABLED, QB_FALSE);
 	(void) qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_FALSE);
-	target = qb_log_custom_open(qb_line, NULL, NULL, NULL);
+	target = qb_log_custom_open(qb_line, nullptr, nullptr, nullptr);
 	if (target < 0)
 		return target;
 	qb_log_format_set(target, "%b");
@@ -161,7 +159,7 @@ stderr_is_journal(void)
 	char own[64];
 	struct stat st;
 
-	if (stream == NULL || fstat(STDERR_FILENO, &st) < 0)
+	if (stream == nullptr || fstat(STDERR_FILENO, &st) < 0)
 		return false;
 	(void) snprintf(own, sizeof own, "%ju:%ju", (uintmax_t) st.st_dev, (uintmax_t) st.st_ino);
 	return strcmp(stream, own) == 0 && access(SYSLOG_PATH, W_OK) == 0;
@@ -288,7 +286,7 @@ log_subsys_number(const char *tag)
 	if (i == LOG_SUBSYS_COUNT_MAX)
 		return LOG_SUBSYS_SERV;
 	(void) snprintf(log_state.subsys[i].tag, sizeof log_state.subsys[i].tag, "%s", tag);
-	if (log_state.config != NULL)
+	if (log_state.config != nullptr)
 		subsys_configure(&log_state.subsys[i]);
 	log_state.subsys_count++;
 	return i;

@@ -6,7 +6,6 @@
  */
 #ifndef CORE_LOG_H
 #define CORE_LOG_H
-#include <stdbool.h>
 #include <stdint.h>
 #include <syslog.h>
 

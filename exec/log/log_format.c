@@ -24,7 +24,7 @@ time_add(struct text *line, const struct log_style *style, const struct timespec
 	char seconds[64];
 	struct tm tm;
 
-	if (style->timestamp == CONFIG_TIMESTAMP_OFF || localtime_r(&time->tv_sec, &tm) == NULL
+	if (style->timestamp == CONFIG_TIMESTAMP_OFF || localtime_r(&time->tv_sec, &tm) == nullptr
 	    || strftime(seconds, sizeof seconds, "%b %d %T", &tm) == 0)
 		return;
 	text_add(line, style->timestamp == CONFIG_TIMESTAMP_HIRES ? "%s.%03d " : "%s ", seconds,

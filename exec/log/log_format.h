@@ -5,7 +5,6 @@
  */
 #ifndef CORE_LOG_FORMAT_H
 #define CORE_LOG_FORMAT_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

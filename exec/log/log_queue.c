@@ -15,7 +15,7 @@
 #include "exec/base/assert.h"
 #include "exec/log/log_queue.h"
 
-_Static_assert((LOG_QUEUE_LINES & (LOG_QUEUE_LINES - 1)) == 0, "numbers wrap around");
+static_assert((LOG_QUEUE_LINES & (LOG_QUEUE_LINES - 1)) == 0, "numbers wrap around");
 
 void
 log_queue_init(struct log_queue *queue)
@@ -36,7 +36,7 @@ slot_reserve(struct log_queue *queue, uint32_t *ret_number)
 		uint32_t turn = __atomic_load_n(&slot->turn, __ATOMIC_ACQUIRE);
 
 		if ((int32_t) (turn - number) < 0)
-			return NULL;
+			return nullptr;
 		if (turn != number) {
 			number = __atomic_load_n(&queue->tail, __ATOMIC_RELAXED);
 			continue;
@@ -56,7 +56,7 @@ log_queue_put(struct log_queue *queue, const struct log_record *record)
 	struct log_slot *slot = slot_reserve(queue, &number);
 	size_t len;
 
-	if (slot == NULL) {
+	if (slot == nullptr) {
 		(void) __atomic_add_fetch(&queue->lost_count, 1, __ATOMIC_RELAXED);
 		return false;
 	}
@@ -76,7 +76,7 @@ log_queue_first(const struct log_queue *queue)
 	const struct log_slot *slot = &queue->slot[queue->head % LOG_QUEUE_LINES];
 
 	if (__atomic_load_n(&slot->turn, __ATOMIC_ACQUIRE) != queue->head + 1)
-		return NULL;
+		return nullptr;
 	return &slot->record;
 }
 

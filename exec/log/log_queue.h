@@ -7,7 +7,6 @@
  */
 #ifndef CORE_LOG_QUEUE_H
 #define CORE_LOG_QUEUE_H
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

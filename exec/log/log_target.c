@@ -276,7 +276,7 @@ lines_take(struct target *t)
 
 	for (uint32_t i = 0; i < LOG_QUEUE_LINES; i++) {
 		record = log_queue_first(&t->queue);
-		if (record == NULL) {
+		if (record == nullptr) {
 			lost_tell(t, log_queue_lost(&t->queue));
 			return;
 		}
@@ -314,7 +314,7 @@ target_thread(void *argument)
 			target_sleep(t);
 	} while (!ending);
 	__atomic_store_n(&t->ended, true, __ATOMIC_RELEASE);
-	return NULL;
+	return nullptr;
 }
 
 /* --- for the other threads ------------------------------------------------------------------- */
@@ -452,7 +452,7 @@ log_targets_end(uint64_t patience_ns)
 		/* A thread that hangs keeps all that it may still use. */
 		if (!t->wanted || !target_wait(t, patience_ns))
 			continue;
-		(void) pthread_join(t->thread, NULL);
+		(void) pthread_join(t->thread, nullptr);
 		t->wanted = false;
 		(void) close(t->wake_fd);
 	}

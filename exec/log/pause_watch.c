@@ -54,7 +54,7 @@ signs_gather(uint64_t sleep_ns)
 	const uint64_t now_ns = clock_now_ns(), own_wait_ns = counters_own_wait_ns();
 	const uint64_t slept_ns = now_ns - asleep_ns;
 	const uint64_t planned_ns = sleep_ns + own_wait_ns - watch.own_wait_ns;
-	const bool stopped = sigtimedwait(&watch.continued, NULL, &(struct timespec) { 0 }) > 0;
+	const bool stopped = sigtimedwait(&watch.continued, nullptr, &(struct timespec) {}) > 0;
 	const bool frozen = counters_follow();
 	/* The thread may also have been held while it was awake. */
 	const uint64_t lost_ns = now_ns - watch.woke_ns - (held ? 0 : MIN(slept_ns, planned_ns));
@@ -157,13 +157,12 @@ sample_take(void)
 	else if (watch.sample.cpu_group == watch.before.cpu_group)
 		growth_take(&watch.evidence.usual);
 	watch.before = watch.sample;
-	watch.evidence.signs = (struct pause_signs) { 0 };
+	watch.evidence.signs = (struct pause_signs) {};
 }
 
-static void * __attribute__((noreturn))
-watch_thread(void *unused)
+[[noreturn]] static void *
+watch_thread(void *)
 {
-	(void) unused;
 	watch.woke_ns = clock_now_ns();
 	counters_begin("");
 	counters_read(&watch.before);
@@ -182,12 +181,12 @@ pause_watch_begin(void)
 
 	(void) sigemptyset(&watch.continued);
 	(void) sigaddset(&watch.continued, SIGCONT);
-	(void) pthread_sigmask(SIG_BLOCK, &watch.continued, NULL);
+	(void) pthread_sigmask(SIG_BLOCK, &watch.continued, nullptr);
 	watch.epoll_fd = epoll_create1(EPOLL_CLOEXEC);
 	if (watch.epoll_fd < 0 || pipe2(watch.pipe_fd, O_CLOEXEC | O_NONBLOCK) < 0
 	    || epoll_ctl(watch.epoll_fd, EPOLL_CTL_ADD, watch.pipe_fd[0], &event) < 0)
 		return -errno;
-	r = thread_start(&thread, watch_thread, NULL);
+	r = thread_start(&thread, watch_thread, nullptr);
 	watch.runs = r == 0;
 	return r < 0 ? r : -pthread_detach(thread);
 }

@@ -6,7 +6,6 @@
  */
 #ifndef CORE_PAUSE_WATCH_H
 #define CORE_PAUSE_WATCH_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "exec/log/record_sites.h"

@@ -101,9 +101,9 @@ trouble_take(struct reader *r, uint16_t site, const struct cs_record *event)
 {
 	struct record_past *past = r->past;
 	struct cs_record *longest = site == SITE_PAUSE_CAUSE ? &past->cause
-	    : site == SITE_PAUSED || site == SITE_WATCHDOG ? &past->pause : NULL;
+	    : site == SITE_PAUSED || site == SITE_WATCHDOG ? &past->pause : nullptr;
 
-	if (longest != NULL && is_recent(past, event) && event->u.value[0] > longest->u.value[0])
+	if (longest != nullptr && is_recent(past, event) && event->u.value[0] > longest->u.value[0])
 		*longest = *event;
 	if (site == SITE_QUORUM && r->quorate_ns != 0 && event->time_ns > r->quorate_ns
 	    && (past->quorum_lost_ns == 0 || event->time_ns < past->quorum_lost_ns))
@@ -166,7 +166,7 @@ time_tell(const struct record_past *past, const char *words, uint64_t time_ns, s
 	char when[32] = "?";
 	struct tm tm;
 
-	if (localtime_r(&seconds, &tm) != NULL)
+	if (localtime_r(&seconds, &tm) != nullptr)
 		(void) strftime(when, sizeof when, "%F %T", &tm);
 	text_add(text, "%s %s", words, when);
 }

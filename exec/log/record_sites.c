@@ -12,13 +12,13 @@
 #define TRACE	(LOG_DEBUG + 1)
 
 #define EVENT(name, subsystem, level, text) \
-	{ name, subsystem, CS_RECORD_KIND_EVENT, level, { 0 }, text }
-#define NAMES(name, text)	{ name, "", CS_RECORD_KIND_NAMES, 0, { 0 }, text }
+	{ name, subsystem, CS_RECORD_KIND_EVENT, level, {}, text }
+#define NAMES(name, text)	{ name, "", CS_RECORD_KIND_NAMES, 0, {}, text }
 
 const struct cs_record_site record_sites[SITE_COUNT] = {
-	[SITE_TEXT] = { "text", "", CS_RECORD_KIND_EVENT, 0, { 0 }, "" },
-	[SITE_LOG] = { "log", "", CS_RECORD_KIND_LOG, 0, { 0 }, "" },
-	[SITE_CLOCK] = { "clock", "MAIN", CS_RECORD_KIND_CLOCK, LOG_DEBUG, { 0 },
+	[SITE_TEXT] = { "text", "", CS_RECORD_KIND_EVENT, 0, {}, "" },
+	[SITE_LOG] = { "log", "", CS_RECORD_KIND_LOG, 0, {}, "" },
+	[SITE_CLOCK] = { "clock", "MAIN", CS_RECORD_KIND_CLOCK, LOG_DEBUG, {},
 	    "The system clock shows {wall:u} ns since 1970, and {expected:u} were expected" },
 
 	[SITE_RING_STATE] = NAMES("ring_state", "IDLE|GATHER|COMMIT|RECOVERY|OPERATIONAL"),

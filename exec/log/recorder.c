@@ -76,13 +76,13 @@ others_remove(void)
 	DIR *dir = opendir(OTHER_DIR);
 	const struct dirent *entry;
 
-	while (dir != NULL && (entry = readdir(dir)) != NULL) {
+	while (dir != nullptr && (entry = readdir(dir)) != nullptr) {
 		if (strncmp(entry->d_name, OTHER_NAME, strlen(OTHER_NAME)) != 0)
 			continue;
 		(void) snprintf(path, sizeof path, OTHER_DIR "/%s", entry->d_name);
 		other_remove(path);
 	}
-	if (dir != NULL)
+	if (dir != nullptr)
 		(void) closedir(dir);
 }
 
@@ -143,7 +143,7 @@ file_map(int fd, size_t bytes, void **ret_map)
 
 	if (r != 0)
 		return -r;
-	*ret_map = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, 0);
+	*ret_map = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, 0);
 	if (*ret_map == MAP_FAILED)
 		return -errno;
 	(void) madvise(*ret_map, bytes, MADV_DONTFORK);
@@ -155,7 +155,7 @@ recorder_begin(const struct recorder_config *config)
 {
 	const size_t bytes = recorder_bytes(config->bytes);
 	char path[4096], final[4096];
-	void *first_call[1], *map = NULL;
+	void *first_call[1], *map = nullptr;
 	int fd = file_create(config, path, sizeof path), r;
 
 	if (fd < 0) {

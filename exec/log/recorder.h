@@ -8,7 +8,6 @@
 #ifndef CORE_RECORDER_H
 #define CORE_RECORDER_H
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

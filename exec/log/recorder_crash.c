@@ -19,7 +19,7 @@ code_address(const void *context)
 {
 	const ucontext_t *interrupted = context;
 
-	if (interrupted == NULL)
+	if (interrupted == nullptr)
 		return 0;
 #if defined(__x86_64__)
 	return (uint64_t) interrupted->uc_mcontext.gregs[REG_RIP];
@@ -42,11 +42,11 @@ place_text(void *address, char *ret_text, size_t size)
 	const char *name;
 	int len;
 
-	if (dladdr(address, &info) == 0 || info.dli_fname == NULL)
+	if (dladdr(address, &info) == 0 || info.dli_fname == nullptr)
 		return 0;
 	name = strrchr(info.dli_fname, '/');
-	name = name == NULL ? info.dli_fname : name + 1;
-	if (info.dli_sname != NULL)
+	name = name == nullptr ? info.dli_fname : name + 1;
+	if (info.dli_sname != nullptr)
 		len = snprintf(ret_text, size, "%s(%s+0x%zx)", name, info.dli_sname,
 		    (size_t) ((char *) address - (char *) info.dli_saddr));
 	else
@@ -61,13 +61,13 @@ recorder_crash(int signal_number, const siginfo_t *info, const void *context)
 	const uint64_t code = code_address(context);
 	/* Only a signal of the kernel has an address. */
 	const uint64_t value[CS_RECORD_VALUES] = { (uint64_t) signal_number, code,
-	    info != NULL && info->si_code > 0 ? (uint64_t) (uintptr_t) info->si_addr : 0 };
+	    info != nullptr && info->si_code > 0 ? (uint64_t) (uintptr_t) info->si_addr : 0 };
 	const char *name = sigabbrev_np(signal_number);
 	char text[256];
 	void *frame[DEPTH_MAX];
 	int count, first = 0;
 
-	if (name == NULL)
+	if (name == nullptr)
 		name = "?";
 	recorder_ended(signal_number);
 	(void) snprintf(text, sizeof text, "SIG%s", name);

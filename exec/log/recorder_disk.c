@@ -74,7 +74,7 @@ history_save(void)
 	const struct cs_record_head *head = recorder_head();
 	int r;
 
-	if (disk.config.lives > 0 && head != NULL && head->end == CS_RECORD_RUNNING)
+	if (disk.config.lives > 0 && head != nullptr && head->end == CS_RECORD_RUNNING)
 		recorder_text(SITE_SAVED, 0, value, disk.boot, strlen(disk.boot));
 	r = history_store();
 	if (r < 0 && disk.error == 0)
@@ -130,7 +130,7 @@ last_store(void)
 	const struct cs_record_head *head = recorder_head();
 	const bool is_stored = history_store() == 0 && disk.config.lives > 0;
 
-	if (is_stored && head != NULL && head->end == CS_RECORD_CRASHED)
+	if (is_stored && head != nullptr && head->end == CS_RECORD_CRASHED)
 		note_write(&disk.config, head, clock_read_ns(CLOCK_REALTIME));
 }
 
@@ -158,7 +158,7 @@ recorder_keep(const struct recorder_config *config)
 	disk.config = *config;
 	(void) sem_init(&disk.wake, 0, 0);
 	(void) sem_init(&disk.ended, 0, 0);
-	disk.runs = thread_start(&thread, disk_thread, NULL) == 0;
+	disk.runs = thread_start(&thread, disk_thread, nullptr) == 0;
 	if (disk.runs)
 		(void) pthread_detach(thread);
 	else
@@ -216,7 +216,7 @@ static int
 whole_store(const struct recorder_config *config)
 {
 	char from[PATH_MAX], to[PATH_MAX];
-	int r = recorder_head() == NULL ? 0 : history_store();
+	int r = recorder_head() == nullptr ? 0 : history_store();
 
 	(void) snprintf(from, sizeof from, "%.4000s/" CS_RECORD_NAME, config->run_dir);
 	if (r < 0 || lives_find(config, from) != 0)
@@ -240,7 +240,7 @@ whole_store_within(const struct recorder_config *config, uint64_t limit_ns)
 		r = whole_store(config);
 		/* A process without a mapped flight record is "corosync --ended", which systemd
 		 * runs after a crash.  It writes the note for the daemon. */
-		if (recorder_head() == NULL)
+		if (recorder_head() == nullptr)
 			notes_update(config, 0);
 		_exit(write(STDIN_FILENO, &r, sizeof r) == sizeof r ? 0 : 1);
 	}
@@ -249,7 +249,7 @@ whole_store_within(const struct recorder_config *config, uint64_t limit_ns)
 		r = -errno;
 	else if (poll(&(struct pollfd) { fds[0], POLLIN, 0 }, 1, (int) (limit_ns / MS_NS)) > 0
 	    && read(fds[0], &r, sizeof r) == sizeof r)
-		(void) waitpid(pid, NULL, 0);
+		(void) waitpid(pid, nullptr, 0);
 	else
 		(void) kill(pid, SIGKILL);	/* It must not replace the file of the next run. */
 	(void) close(fds[0]);
@@ -267,7 +267,7 @@ recorder_finish(void)
 	wish(WISH_END);
 	if (disk.runs && !post_await(&disk.ended, until_ns)) {
 		r = -ETIME;
-	} else if (head != NULL && disk.config.lives > 0) {
+	} else if (head != nullptr && disk.config.lives > 0) {
 		const uint64_t now_ns = clock_now_ns();
 
 		(void) madvise(head, (size_t) head->file_bytes, MADV_DOFORK);
@@ -296,14 +296,14 @@ result_append(int fd, const struct record_past *past, const char *result)
 	    || place.record_count == 0
 	    || place.record_count != ((uint64_t) size - place.records_at) / sizeof *ring.record)
 		return;
-	map = mmap(NULL, (size_t) size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	map = mmap(nullptr, (size_t) size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	if (map == MAP_FAILED)
 		return;
 	ring.record = (void *) (map + place.records_at);
 	ring.mask = place.record_count - 1;
 	ring.next = history_last(ring.record, place.record_count, 0) + 1;
 	record_text(&ring, SITE_RESULT, clock_read_ns(CLOCK_REALTIME) - h->wall_offset_ns, 0,
-	    (const uint64_t [CS_RECORD_VALUES]) { 0 }, result, strlen(result));
+	    (const uint64_t [CS_RECORD_VALUES]) {}, result, strlen(result));
 	(void) munmap(map, (size_t) size);
 }
 

@@ -67,7 +67,7 @@ record_copy(const struct cs_record *record, uint64_t sequence)
 
 	__atomic_thread_fence(__ATOMIC_ACQUIRE);
 	return __atomic_load_n(&record->sequence, __ATOMIC_RELAXED) == sequence ? copy
-	    : (struct cs_record) { 0 };
+	    : (struct cs_record) {};
 }
 
 static int
@@ -150,7 +150,7 @@ history_sync(const struct recorder_config *config)
 	if (fd < 0)
 		return -errno;
 	/* Even an empty file shows that there was a run. */
-	r = recorder_head() == NULL ? 0 : file_write(fd);
+	r = recorder_head() == nullptr ? 0 : file_write(fd);
 	(void) close(fd);
 	named = intact ? 0 : lives_sync(config);
 	intact = r == 0 && named == 0;
@@ -192,7 +192,7 @@ ring_extract(int from, int to, const struct cs_record_ring *old, const struct cs
 	struct cs_record *record = calloc(ring->record_count + 1, sizeof *record);
 	int r = -ENOMEM;
 
-	if (record != NULL) {
+	if (record != nullptr) {
 		(void) ring_walk(from, old, last, record, ring->record_count);
 		r = bytes_write(to, record, ring->record_count * sizeof *record, ring->records_at);
 	}
@@ -227,7 +227,7 @@ history_extract(int from, int to)
 	head.file_bytes = head.rings_at + sizeof ring;
 	for (unsigned int i = 0; i < RECORDER_RINGS; i++) {
 		ring[i] = old[i];
-		last[i] = ring_walk(from, &old[i], 0, NULL, 0);
+		last[i] = ring_walk(from, &old[i], 0, nullptr, 0);
 		ring[i].records_at = head.file_bytes;
 		ring[i].record_count = MIN(old[i].record_count,
 		    i == 0 ? TRAFFIC_RECORDS : records_max(i));

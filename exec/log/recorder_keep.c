@@ -180,7 +180,7 @@ life_shrink(const char *path)
 	struct stat st;
 	int r;
 
-	if (stat(path, &st) < 0 || st.st_mtime < time(NULL) - SMALL_SECONDS)
+	if (stat(path, &st) < 0 || st.st_mtime < time(nullptr) - SMALL_SECONDS)
 		return -1;
 	r = st.st_size == 0 ? 0 : file_copy(path, path, history_extract);
 	return (r == 0 || r == -EALREADY) && stat(path, &st) == 0 ? st.st_size : -1;
@@ -306,7 +306,7 @@ lives_tell(const struct recorder_config *config)
 	found = record_past_read(fd, &past);
 	(void) close(fd);
 	if (!found) {
-		if (recorder_head() != NULL)
+		if (recorder_head() != nullptr)
 			log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The daemon before this one has left "
 			    "no flight record, so it is not known why it ended.");
 		return 0;

@@ -91,16 +91,16 @@ note_is_orphan(const char *name, const uint64_t start_ns[LIVES_MAX + 1])
 void
 notes_update(const struct recorder_config *config, unsigned int first)
 {
-	uint64_t start_ns[LIVES_MAX + 1] = { 0 };
+	uint64_t start_ns[LIVES_MAX + 1] = {};
 	const struct dirent *entry;
 	DIR *directory;
 
 	for (unsigned int i = first; i <= LIVES_MAX; i++)
 		start_ns[i] = note_ensure(config, i);
 	directory = opendir(config->state_dir);
-	if (directory == NULL)
+	if (directory == nullptr)
 		return;
-	while ((entry = readdir(directory)) != NULL)
+	while ((entry = readdir(directory)) != nullptr)
 		if (note_is_orphan(entry->d_name, start_ns))
 			(void) unlinkat(dirfd(directory), entry->d_name, 0);
 	(void) closedir(directory);

@@ -21,7 +21,7 @@
 #define PAGE_BYTES		4096u
 #define CLOCK_CHANGE_NS		INT64_C(100000)
 
-_Static_assert(RINGS == RECORDER_RINGS, "the history on disk has the same rings");
+static_assert(RINGS == RECORDER_RINGS, "the history on disk has the same rings");
 
 struct helper {
 	struct record_ring ring;
@@ -47,7 +47,7 @@ static uint64_t main_last_ns, causes_last_ns;
 static uint64_t (*host_now_ns)(void);
 static int64_t wall_offset_ns;
 static pthread_key_t helper_key;		/* gives the ring back when its thread ends */
-static _Thread_local struct record_ring *own;
+static thread_local struct record_ring *own;
 
 /* --- the layout ------------------------------------------------------------------------------ */
 
@@ -102,7 +102,7 @@ recorder_records_at(void)
 static uint64_t
 record_now_ns(void)
 {
-	return host_now_ns != NULL ? host_now_ns() : clock_read_ns(CLOCK_MONOTONIC);
+	return host_now_ns != nullptr ? host_now_ns() : clock_read_ns(CLOCK_MONOTONIC);
 }
 
 static void
@@ -167,7 +167,7 @@ recorder_attach(void *map, const struct recorder_config *config)
 	const struct layout l = layout_make(config->bytes);
 	int r;
 
-	cs_assert(head == NULL);
+	cs_assert(head == nullptr);
 	r = -pthread_key_create(&helper_key, helper_done);
 	if (r < 0)
 		return r;
@@ -187,7 +187,7 @@ recorder_attach(void *map, const struct recorder_config *config)
 void
 recorder_identify(uint32_t node_id, uint64_t incarnation)
 {
-	if (head == NULL)
+	if (head == nullptr)
 		return;
 	head->node_id = node_id;
 	head->incarnation = incarnation;
@@ -210,7 +210,7 @@ recorder_clock_look(uint64_t now_ns)
 		return 0;
 	expected_ns = now_ns + (uint64_t) wall_offset_ns;
 	wall_offset_ns += change_ns;
-	if (head != NULL)
+	if (head != nullptr)
 		head->wall_offset_ns = (uint64_t) wall_offset_ns;
 	record_event(&recorder_events, SITE_CLOCK, now_ns, 0, wall_ns, expected_ns);
 	return change_ns;
@@ -219,7 +219,7 @@ recorder_clock_look(uint64_t now_ns)
 void
 recorder_stop(int status)
 {
-	if (head == NULL || head->end != CS_RECORD_RUNNING)
+	if (head == nullptr || head->end != CS_RECORD_RUNNING)
 		return;
 	head->end_value = (uint32_t) status;
 	head->end = CS_RECORD_STOPPED;
@@ -228,7 +228,7 @@ recorder_stop(int status)
 void
 recorder_ended(int signal_number)
 {
-	if (head == NULL)
+	if (head == nullptr)
 		return;
 	head->end_value = (uint32_t) signal_number;
 	head->end = CS_RECORD_CRASHED;
@@ -251,18 +251,18 @@ helper_take(void)
 		return &helpers[i].ring;
 	}
 	(void) __atomic_add_fetch(&head->lost_count, 1, __ATOMIC_RELAXED);
-	return NULL;
+	return nullptr;
 }
 
 void
 recorder_text(enum record_site site, uint32_t node, const uint64_t value[CS_RECORD_VALUES],
     const char *text, size_t len)
 {
-	if (head == NULL)
+	if (head == nullptr)
 		return;
-	if (own == NULL)
+	if (own == nullptr)
 		own = helper_take();
-	if (own != NULL)
+	if (own != nullptr)
 		record_text(own, site, record_now_ns(), node, value, text, len);
 }
 
@@ -274,7 +274,7 @@ recorder_log(int priority, const char *tag, const char *file, int line, const ch
 	char all[1536];
 	int len;
 
-	if (head == NULL)
+	if (head == nullptr)
 		return;
 	len = snprintf(all, sizeof all, "%s%c%s%c%s%c%s", tag, 0, file, 0, function, 0, text);
 	if (len > 0)

@@ -72,7 +72,7 @@ net_path_equal(const struct net_path *a, const struct net_path *b)
 uint32_t
 net_address_hash(const struct net_address *address)
 {
-	uint32_t hash, word[4] = { 0 };
+	uint32_t hash, word[4] = {};
 
 	if (address->sa.any.sa_family == AF_INET) {
 		word[0] = address->sa.v4.sin_addr.s_addr;
@@ -98,7 +98,7 @@ net_address_text(const struct net_address *address, char *text, size_t size)
 	if (address->sa.any.sa_family == AF_INET6)
 		raw = &address->sa.v6.sin6_addr;
 	if (!address_valid(address)
-	    || inet_ntop(address->sa.any.sa_family, raw, text, (socklen_t) size) == NULL)
+	    || inet_ntop(address->sa.any.sa_family, raw, text, (socklen_t) size) == nullptr)
 		(void) snprintf(text, size, "unknown");
 	return text;
 }

@@ -96,7 +96,7 @@ destination(struct net *net, uint16_t slot)
 static const struct net_socket *
 via_of(const struct net *net, uint16_t slot)
 {
-	return slot < NET_PEERS_MAX ? net->peers.slot[slot].via : NULL;
+	return slot < NET_PEERS_MAX ? net->peers.slot[slot].via : nullptr;
 }
 
 static void
@@ -202,7 +202,7 @@ wait_for_room(struct net *net, const struct net_socket *via, bool socket_full)
 {
 	struct pollfd poll_fd = { .fd = net_fd(net, via), .events = POLLOUT };
 	uint64_t now_ns = clock_now_ns(), wait_ns;
-	struct timespec timeout = { 0 };
+	struct timespec timeout = {};
 
 	if (net->batch.patience == PATIENCE_NONE || net->batch.tests_size)
 		return false;
@@ -219,7 +219,7 @@ wait_for_room(struct net *net, const struct net_socket *via, bool socket_full)
 	if (!socket_full && wait_ns > WAIT_STEP_NS)
 		wait_ns = WAIT_STEP_NS;
 	timeout.tv_nsec = (long) wait_ns;
-	(void) ppoll(&poll_fd, socket_full ? 1 : 0, &timeout, NULL);
+	(void) ppoll(&poll_fd, socket_full ? 1 : 0, &timeout, nullptr);
 	/* An unread error would end every poll at once.  Reading it lets the next poll wait. */
 	if ((poll_fd.revents & POLLERR) != 0)
 		(void) evidence_read(net, via);
@@ -240,7 +240,7 @@ static struct net_peer_counts *
 counts_of(struct net *net, uint16_t slot)
 {
 	if (slot == NET_SLOT_NONE)
-		return NULL;
+		return nullptr;
 	return slot == NET_SLOT_GROUP ? &net->group_counts : &net->peers.slot[slot].counts;
 }
 
@@ -254,7 +254,7 @@ messages_count_sent(struct net *net, const struct batch_train *train, size_t cou
 		net->stats.tx_datagrams += train[i].segment_count;
 		net->stats.tx_bytes += train[i].bytes;
 		net->stats.tx_gso_trains += train[i].segment_count > 1;
-		if (counts == NULL)
+		if (counts == nullptr)
 			continue;
 		counts->tx_packets += train[i].segment_count;
 		counts->tx_bytes += train[i].bytes;
@@ -268,7 +268,7 @@ message_count_lost(struct net *net, const struct batch_train *train, bool kernel
 
 	if (net->batch.tests_size)
 		return;
-	if (counts != NULL)
+	if (counts != nullptr)
 		counts->tx_errors += train->segment_count;
 	if (kernel_full) {
 		net->stats.tx_dropped += train->segment_count;

@@ -23,7 +23,7 @@
 struct evidence {
 	struct net_address to;
 	struct {
-		_Alignas(struct cmsghdr) char bytes[CONTROL_BYTES];
+		alignas(struct cmsghdr) char bytes[CONTROL_BYTES];
 	} control;
 };
 
@@ -31,10 +31,10 @@ struct evidence {
 static struct sock_extended_err
 error_find(struct msghdr *header)
 {
-	struct sock_extended_err error = { 0 };
+	struct sock_extended_err error = {};
 	struct cmsghdr *cmsg;
 
-	for (cmsg = CMSG_FIRSTHDR(header); cmsg != NULL; cmsg = CMSG_NXTHDR(header, cmsg)) {
+	for (cmsg = CMSG_FIRSTHDR(header); cmsg != nullptr; cmsg = CMSG_NXTHDR(header, cmsg)) {
 		bool v4 = cmsg->cmsg_level == IPPROTO_IP && cmsg->cmsg_type == IP_RECVERR;
 		bool v6 = cmsg->cmsg_level == IPPROTO_IPV6 && cmsg->cmsg_type == IPV6_RECVERR;
 
@@ -85,7 +85,7 @@ evidence_read(struct net *net, const struct net_socket *via)
 	int got = (int) READ_MESSAGES;
 	bool too_large = false;
 
-	net->errors_waiting &= via != NULL;
+	net->errors_waiting &= via != nullptr;
 	for (size_t n = 0; n < NET_EVIDENCE_READ_MAX && got == (int) READ_MESSAGES;
 	    n += READ_MESSAGES) {
 		for (size_t i = 0; i < READ_MESSAGES; i++) {
@@ -99,7 +99,7 @@ evidence_read(struct net *net, const struct net_socket *via)
 			};
 		}
 		got = recvmmsg(net_fd(net, via), message, READ_MESSAGES,
-		    MSG_ERRQUEUE | MSG_DONTWAIT, NULL);
+		    MSG_ERRQUEUE | MSG_DONTWAIT, nullptr);
 		for (int i = 0; i < got; i++) {
 			const struct sock_extended_err error = error_find(&message[i].msg_hdr);
 
@@ -117,10 +117,10 @@ evidence_read(struct net *net, const struct net_socket *via)
 void
 evidence_report(struct net *net, net_refused_fn refused, void *host)
 {
-	if (net->reporting || refused == NULL)
+	if (net->reporting || refused == nullptr)
 		return;
 	if (net->errors_waiting)
-		(void) evidence_read(net, NULL);
+		(void) evidence_read(net, nullptr);
 	if (!net->refusals_waiting)
 		return;
 	net->refusals_waiting = false;

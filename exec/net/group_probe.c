@@ -83,7 +83,7 @@ group_probe_send(struct links *links, const struct net_socket *one, const uint8_
 	if (one->local.len == 0 || links->open_count == 0)
 		return;
 	data = seal_frame(links->link[links->order[0]].net, data, &len);
-	if (data != NULL)
+	if (data != nullptr)
 		(void) sendto(one->fd, data, len, 0, &one->local.sa.any, one->local.len);
 }
 

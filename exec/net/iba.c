@@ -37,7 +37,7 @@ recipients_find(const struct net *net, const uint32_t *node_ids, size_t count,
 static bool
 group_reaches(const struct net *net, const struct recipients *to, size_t len)
 {
-	if (net->iba->group == NULL || to->count < 2 || net->peers.ignored_count > 0
+	if (net->iba->group == nullptr || to->count < 2 || net->peers.ignored_count > 0
 	    || net->batch.each || len > net->iba->group_bytes_max)
 		return false;
 	for (size_t i = 0; i < to->count; i++)
@@ -106,7 +106,7 @@ paths_look(struct net *net, const struct recipients *to)
 
 		if (net->batch.alone)
 			iba_path_doubt(net, to->slot[i]);
-		else if (!peer->direct.works || (iba->group != NULL && !peer->group.works))
+		else if (!peer->direct.works || (iba->group != nullptr && !peer->group.works))
 			iba_path_ask(net, to->slot[i]);
 	}
 }
@@ -136,7 +136,7 @@ iba_flush(struct net *net)
 	struct iba *iba = net->iba;
 	const struct verbs_counts *counts;
 
-	if (iba->port != NULL) {
+	if (iba->port != nullptr) {
 		iba->module->flush(iba->port);
 		counts = iba->module->counts(iba->port);
 		net->stats.tx_calls += counts->tx_calls - iba->calls_before;
@@ -367,7 +367,7 @@ iba_open(struct net *net, const struct net_config *config)
 	int r;
 
 	net->iba = calloc(1, sizeof *net->iba);
-	if (net->iba == NULL)
+	if (net->iba == nullptr)
 		return -ENOMEM;
 	net->iba->poll_fd = net->iba->timer_fd = -1;
 	net->iba->module = config->verbs;
@@ -384,9 +384,9 @@ iba_close(struct net *net)
 	struct iba *iba = net->iba;
 	struct iba_keeper_report report;
 
-	if (iba == NULL)
+	if (iba == nullptr)
 		return;
-	while (iba->keeper != NULL && iba_keeper_hear(iba->keeper, &report))
+	while (iba->keeper != nullptr && iba_keeper_hear(iba->keeper, &report))
 		report_take(net, &report);
 	iba_port_end(net);
 	iba->keeper = iba_keeper_free(iba->keeper);
@@ -395,7 +395,7 @@ iba_close(struct net *net)
 	if (iba->timer_fd >= 0)
 		(void) close(iba->timer_fd);
 	free(iba);
-	net->iba = NULL;
+	net->iba = nullptr;
 }
 
 static int
@@ -403,7 +403,7 @@ iba_sender_set(const struct net *net, unsigned int interface)
 {
 	const struct net_transport *beside = net->iba->beside;
 
-	return beside->sender_set == NULL ? 0 : beside->sender_set(net, interface);
+	return beside->sender_set == nullptr ? 0 : beside->sender_set(net, interface);
 }
 
 static int
@@ -411,7 +411,7 @@ iba_interface_set(struct net *net, unsigned int interface, struct net_join *ret_
 {
 	const struct net_transport *beside = net->iba->beside;
 
-	return beside->interface_set == NULL ? -EOPNOTSUPP
+	return beside->interface_set == nullptr ? -EOPNOTSUPP
 	    : beside->interface_set(net, interface, ret_join);
 }
 

@@ -78,7 +78,7 @@ struct iba {
 static inline bool
 iba_port_works(const struct iba *iba)
 {
-	return iba->port != NULL && !iba->failed;
+	return iba->port != nullptr && !iba->failed;
 }
 
 /* iba_path.c.  All of these may send greetings, so no frame may be between its sealing and its

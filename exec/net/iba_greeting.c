@@ -42,7 +42,7 @@ bool
 iba_greeting_decode(const uint8_t *data, size_t len, struct iba_greeting *ret_greeting)
 {
 	struct buf_reader in = buf_reader(data, len);
-	struct iba_greeting greeting = { 0 };
+	struct iba_greeting greeting = {};
 	const uint8_t *gid;
 	uint32_t magic = buf_get_u32(&in);
 	uint8_t version = buf_get_u8(&in), way = buf_get_u8(&in);

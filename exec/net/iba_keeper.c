@@ -52,7 +52,7 @@ lose(struct iba_keeper *keeper, const char *why)
 {
 	struct iba_keeper_report lost = { .event = KEEPER_LOST };
 
-	if (keeper->port == NULL || keeper->lost)
+	if (keeper->port == nullptr || keeper->lost)
 		return;
 	keeper->lost = true;
 	(void) snprintf(lost.why, sizeof lost.why, "%s", why);
@@ -74,11 +74,11 @@ alone(struct iba_keeper *keeper, struct iba_keeper_report *of)
 static void
 news_take(struct iba_keeper *keeper)
 {
-	struct iba_keeper_report of = { 0 };
+	struct iba_keeper_report of = {};
 	enum verbs_news news;
 
 	do {
-		of = (struct iba_keeper_report) { 0 };
+		of = (struct iba_keeper_report) {};
 		news = keeper->config.module->news(keeper->port, &of.route, of.why);
 		if (news == VERBS_LOST) {
 			lose(keeper, of.why);
@@ -100,7 +100,7 @@ port_open(struct iba_keeper *keeper)
 	struct iba_keeper_report of = { .event = KEEPER_PORT };
 	struct verbs_config config = {
 		.local = &keeper->config.local,
-		.group = keeper->config.group.len == 0 ? NULL : &keeper->config.group,
+		.group = keeper->config.group.len == 0 ? nullptr : &keeper->config.group,
 		.traffic_class = (uint8_t) (keeper->config.dscp << 2),
 		.service_level = keeper->config.service_level,
 	};
@@ -108,10 +108,10 @@ port_open(struct iba_keeper *keeper)
 
 	while (config.session == 0)
 		if (getrandom(&config.session, sizeof config.session, 0) < 0)
-			config.session = (uint64_t) time(NULL) << 32 | (uint32_t) getpid();
+			config.session = (uint64_t) time(nullptr) << 32 | (uint32_t) getpid();
 	r = keeper->config.module->open(&config, &keeper->port, of.why);
 	if (r < 0) {
-		keeper->port = NULL;
+		keeper->port = nullptr;
 		of.event = KEEPER_ABSENT;
 		if (r != -EAGAIN && strcmp(of.why, keeper->said) != 0) {
 			report(keeper, &of);
@@ -140,10 +140,10 @@ port_close(struct iba_keeper *keeper)
 {
 	uint64_t now_ns = clock_now_ns();
 
-	if (keeper->port == NULL)
+	if (keeper->port == nullptr)
 		return;
 	keeper->config.module->close(keeper->port);
-	keeper->port = NULL;
+	keeper->port = nullptr;
 	keeper->open_at_ns = now_ns;
 	if (now_ns - keeper->opened_ns >= STABLE_NS) {
 		keeper->failed_wait_ns = OPEN_AGAIN_NS;
@@ -160,10 +160,10 @@ route_make(struct iba_keeper *keeper, const struct iba_keeper_order *order)
 		.event = KEEPER_ROUTE, .slot = order->slot, .session = order->session,
 	};
 
-	if (keeper->port == NULL || keeper->lost)
+	if (keeper->port == nullptr || keeper->lost)
 		return;
 	of.route = keeper->config.module->route(keeper->port, &order->place);
-	if (of.route == NULL)
+	if (of.route == nullptr)
 		(void) snprintf(of.why, sizeof of.why, "%s", strerror(errno));
 	report(keeper, &of);
 }
@@ -198,9 +198,9 @@ static int
 wait_ms(const struct iba_keeper *keeper)
 {
 	uint64_t now_ns = clock_now_ns();
-	uint64_t due_ns = keeper->port == NULL ? keeper->open_at_ns : keeper->join_at_ns;
+	uint64_t due_ns = keeper->port == nullptr ? keeper->open_at_ns : keeper->join_at_ns;
 
-	if (keeper->port != NULL && (keeper->lost || due_ns == 0))
+	if (keeper->port != nullptr && (keeper->lost || due_ns == 0))
 		return -1;
 	return now_ns >= due_ns ? 0 : (int) ((due_ns - now_ns + MS_NS - 1) / MS_NS);
 }
@@ -214,7 +214,7 @@ turn(struct iba_keeper *keeper)
 	size_t count = 0;
 	int fds[2];
 
-	if (keeper->port != NULL && !keeper->lost)
+	if (keeper->port != nullptr && !keeper->lost)
 		count = keeper->config.module->news_fds(keeper->port, fds);
 	for (size_t i = 0; i < count; i++)
 		look[i + 1] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
@@ -235,7 +235,7 @@ due_do(struct iba_keeper *keeper)
 {
 	uint64_t now_ns = clock_now_ns();
 
-	if (keeper->port == NULL) {
+	if (keeper->port == nullptr) {
 		if (now_ns >= keeper->open_at_ns)
 			port_open(keeper);
 	} else if (!keeper->lost && keeper->join_at_ns != 0 && now_ns >= keeper->join_at_ns) {
@@ -254,7 +254,7 @@ run(void *argument)
 		due_do(keeper);
 		turn(keeper);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* --- the main thread --- */
@@ -265,7 +265,7 @@ iba_keeper_new(const struct iba_keeper_config *config, struct iba_keeper **ret_k
 	struct iba_keeper *keeper = calloc(1, sizeof *keeper);
 	int fds[2], r;
 
-	if (keeper == NULL)
+	if (keeper == nullptr)
 		return -ENOMEM;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) < 0) {
 		r = -errno;
@@ -294,21 +294,21 @@ iba_keeper_free(struct iba_keeper *keeper)
 	struct iba_keeper_report report;
 	struct timespec until;
 
-	if (keeper == NULL)
-		return NULL;
+	if (keeper == nullptr)
+		return nullptr;
 	(void) iba_keeper_tell(keeper, &stop);
 	until = clock_timespec(clock_read_ns(CLOCK_REALTIME) + END_WAIT_S * SEC_NS);
 	/* The thread of a driver that hangs keeps its memory.  The daemon ends anyway. */
-	if (pthread_timedjoin_np(keeper->thread, NULL, &until) != 0)
-		return NULL;
-	while (keeper->port != NULL && iba_keeper_hear(keeper, &report))
-		if (report.route != NULL)
+	if (pthread_timedjoin_np(keeper->thread, nullptr, &until) != 0)
+		return nullptr;
+	while (keeper->port != nullptr && iba_keeper_hear(keeper, &report))
+		if (report.route != nullptr)
 			keeper->config.module->route_free(keeper->port, report.route);
 	port_close(keeper);
 	(void) close(keeper->main_fd);
 	(void) close(keeper->thread_fd);
 	free(keeper);
-	return NULL;
+	return nullptr;
 }
 
 int

@@ -16,12 +16,12 @@ net_verbs_load(const char *path, const struct verbs_module **ret_verbs, char *wh
 	void *module = dlopen(path, RTLD_NOW | RTLD_LOCAL);
 	const struct verbs_module *verbs;
 
-	if (module == NULL) {
+	if (module == nullptr) {
 		(void) snprintf(why, size, "%s", dlerror());
 		return -ENOENT;
 	}
 	verbs = dlsym(module, VERBS_SYMBOL);
-	if (verbs == NULL || verbs->version != VERBS_VERSION) {
+	if (verbs == nullptr || verbs->version != VERBS_VERSION) {
 		(void) snprintf(why, size, "%s belongs to another version of the daemon", path);
 		(void) dlclose(module);
 		return -EINVAL;

@@ -34,7 +34,7 @@ timer_set(struct iba *iba, bool wanted, uint64_t now_ns)
 	iba->timer_ns = wanted ? now_ns + TIMER_NS : 0;
 	if (wanted)
 		when.it_value.tv_nsec = (long) TIMER_NS;
-	(void) timerfd_settime(iba->timer_fd, 0, &when, NULL);
+	(void) timerfd_settime(iba->timer_fd, 0, &when, nullptr);
 }
 
 /* --- greetings --- */
@@ -66,7 +66,7 @@ greet_by_udp(struct net *net, uint16_t slot, uint32_t question)
 	batch_flush(net);
 	iba_greeting_encode(&greeting, data);
 	frame = seal_frame(net, data, &len);
-	if (frame != NULL)
+	if (frame != nullptr)
 		batch_send_now(net, to, frame, len);
 }
 
@@ -91,16 +91,16 @@ greet_by_port(struct net *net, uint16_t slot, uint32_t question, enum iba_way wa
 {
 	struct iba *iba = net->iba;
 	struct iba_greeting greeting = greeting_make(iba, &iba->peer[slot], question);
-	uint8_t data[IBA_FRAME_BYTES_MAX] = { 0 };
+	uint8_t data[IBA_FRAME_BYTES_MAX] = {};
 	const uint8_t *frame;
 	size_t len = largest_frame(net, slot, way);
 
-	if (net->seal.keys.own != NULL)
+	if (net->seal.keys.own != nullptr)
 		len -= NET_SEAL_BYTES;
 	greeting.way = way;
 	iba_greeting_encode(&greeting, data);
 	frame = seal_frame(net, data, &len);
-	if (frame == NULL)
+	if (frame == nullptr)
 		return;
 	iba->module->send(iba->port, way == IBA_WAY_GROUP ? &iba->group : &iba->peer[slot].route, 1,
 	    frame, len);
@@ -132,14 +132,14 @@ covers(uint32_t heard, uint32_t question)
 static bool
 hears_direct(const struct iba_peer *peer)
 {
-	return peer->route != NULL && peer->question != 0
+	return peer->route != nullptr && peer->question != 0
 	    && covers(peer->told_direct, peer->question);
 }
 
 static bool
 hears_group(const struct iba *iba, const struct iba_peer *peer)
 {
-	return iba->group != NULL && peer->question != 0
+	return iba->group != nullptr && peer->question != 0
 	    && covers(peer->told_group, peer->question);
 }
 
@@ -182,12 +182,12 @@ question_end(struct net *net, uint16_t slot, uint64_t now_ns)
 	peer->doubt_from_ns = now_ns + DOUBT_PAUSE_NS;
 	if (peer->direct.works || peer->group.works)
 		peer->ask_from_ns = check_due_ns(net, now_ns);
-	else if (iba->group != NULL && peer->group.again_ns < peer->direct.again_ns)
+	else if (iba->group != nullptr && peer->group.again_ns < peer->direct.again_ns)
 		peer->ask_from_ns = peer->group.again_ns;
 	else
 		peer->ask_from_ns = peer->direct.again_ns;
 	/* A route keeps the hardware address of the next hop, which may have changed. */
-	if (peer->direct.asked && !peer->direct.works && (peer->route == NULL || peer->heard))
+	if (peer->direct.asked && !peer->direct.works && (peer->route == nullptr || peer->heard))
 		route_order(net, slot);
 }
 
@@ -204,7 +204,7 @@ group_ask(struct net *net, uint16_t slot, uint64_t now_ns)
 {
 	struct iba *iba = net->iba;
 
-	if (iba->group == NULL || now_ns < iba->group_asked_ns + GROUP_AGAIN_NS)
+	if (iba->group == nullptr || now_ns < iba->group_asked_ns + GROUP_AGAIN_NS)
 		return;
 	iba->group_asked_ns = now_ns;
 	greet_by_port(net, slot, iba->questions, IBA_WAY_GROUP);
@@ -217,7 +217,7 @@ question_begin(struct iba *iba, struct iba_peer *peer, uint64_t now_ns)
 		if (++iba->questions == 0)
 			iba->questions = 1;
 	use_begin(&peer->direct, /* exists= */ true, now_ns);
-	use_begin(&peer->group, iba->group != NULL, now_ns);
+	use_begin(&peer->group, iba->group != nullptr, now_ns);
 	peer->question = iba->questions;
 	peer->waits = true;
 	peer->heard = false;
@@ -244,7 +244,7 @@ ask(struct net *net, uint16_t slot, uint64_t now_ns)
 	/* Many answers are only late, so a path in use is asked twice before UDP is needed. */
 	if (peer->tries++ > 1 || !(peer->direct.works || peer->group.works))
 		greet_by_udp(net, slot, peer->question);
-	if (peer->route != NULL && peer->direct.asked)
+	if (peer->route != nullptr && peer->direct.asked)
 		greet_by_port(net, slot, peer->question, IBA_WAY_DIRECT);
 	if (peer->group.asked)
 		group_ask(net, slot, now_ns);
@@ -393,10 +393,10 @@ iba_path_forget(struct net *net, uint16_t slot)
 	struct iba *iba = net->iba;
 	struct iba_peer *peer;
 
-	if (iba == NULL)
+	if (iba == nullptr)
 		return;			/* the first peers are set before the transport opens */
 	peer = &iba->peer[slot];
-	if (peer->route != NULL)
+	if (peer->route != nullptr)
 		iba->module->route_free(iba->port, peer->route);
 	*peer = (struct iba_peer) { .session = 0 };
 	uses_reset(peer);
@@ -419,21 +419,21 @@ iba_route_take(struct net *net, const struct iba_keeper_report *report)
 	struct iba_peer *peer = &iba->peer[report->slot];
 	struct verbs_route *old = peer->route;
 
-	if (iba->port == NULL)
+	if (iba->port == nullptr)
 		return;
 	if (peer->session != report->session) {
-		if (report->route != NULL)
+		if (report->route != nullptr)
 			iba->module->route_free(iba->port, report->route);
 		return;
 	}
-	if (report->route == NULL && !peer->told_no_route)
+	if (report->route == nullptr && !peer->told_no_route)
 		no_route_tell(net, report->slot, report->why);
-	peer->told_no_route = report->route == NULL;
-	if (report->route == NULL)
+	peer->told_no_route = report->route == nullptr;
+	if (report->route == nullptr)
 		return;
 	peer->route = report->route;
 	/* The next question keeps its time, because the fabric may drop all frames. */
-	if (old != NULL) {
+	if (old != nullptr) {
 		iba->module->route_free(iba->port, old);
 		return;
 	}
@@ -488,7 +488,7 @@ iba_port_begin(struct net *net, const struct iba_keeper_report *report)
 {
 	struct iba *iba = net->iba;
 
-	cs_assert(iba->port == NULL);
+	cs_assert(iba->port == nullptr);
 	iba->port = report->port;
 	iba->session = report->session;
 	iba->module->info(iba->port, &iba->info);
@@ -514,21 +514,21 @@ iba_port_end(struct net *net)
 	struct iba *iba = net->iba;
 	struct verbs_port *port = iba->port;
 
-	if (port == NULL)
+	if (port == nullptr)
 		return;
 	for (uint16_t i = 0; i < NET_PEERS_MAX; i++) {
 		struct iba_peer *peer = &iba->peer[i];
 
-		if (peer->route != NULL)
+		if (peer->route != nullptr)
 			iba->module->route_free(port, peer->route);
-		peer->route = NULL;
+		peer->route = nullptr;
 		uses_reset(peer);
 		peer->question = 0;
 	}
-	if (iba->group != NULL)
+	if (iba->group != nullptr)
 		iba->module->route_free(port, iba->group);
-	iba->group = NULL;
-	iba->port = NULL;
+	iba->group = nullptr;
+	iba->port = nullptr;
 	nodes_count(net);
 	for (uint16_t i = 0; i < NET_PEERS_MAX; i++)
 		if (iba->peer[i].session != 0 && !net->peers.slot[i].ignored)

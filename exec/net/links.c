@@ -17,7 +17,7 @@ links_new(struct links **ret_links)
 {
 	struct links *links = calloc(1, sizeof *links);
 
-	if (links == NULL)
+	if (links == nullptr)
 		return -ENOMEM;
 	for (size_t i = 0; i < NET_LINKS_MAX; i++)
 		net_peers_init(&links->link[i].peers);
@@ -28,19 +28,19 @@ links_new(struct links **ret_links)
 struct links *
 links_free(struct links *links)
 {
-	for (size_t i = 0; links != NULL && i < NET_LINKS_MAX; i++)
+	for (size_t i = 0; links != nullptr && i < NET_LINKS_MAX; i++)
 		(void) net_free(links->link[i].net);
-	for (size_t i = 0; links != NULL && i < NET_STANDBY_MAX; i++)
+	for (size_t i = 0; links != nullptr && i < NET_STANDBY_MAX; i++)
 		if (links->standby[i].local.len != 0)
 			(void) close(links->standby[i].fd);
 	free(links);
-	return NULL;
+	return nullptr;
 }
 
 struct net *
 links_net(const struct links *links, uint32_t link)
 {
-	return links != NULL && link < NET_LINKS_MAX ? links->link[link].net : NULL;
+	return links != nullptr && link < NET_LINKS_MAX ? links->link[link].net : nullptr;
 }
 
 /* --- counters --- */
@@ -76,11 +76,11 @@ links_stats(struct links *links)
 	struct net_stats *sum = &links->sum;
 	bool first = true;
 
-	*sum = (struct net_stats) { 0 };
+	*sum = (struct net_stats) {};
 	for (size_t i = 0; i < NET_LINKS_MAX; i++) {
 		const struct net *net = links->link[i].net;
 
-		if (net == NULL)
+		if (net == nullptr)
 			continue;
 		if (first)
 			*sum = net->stats;
@@ -111,11 +111,11 @@ static int
 peer_give(const struct links *links, const struct link *link, size_t slot)
 {
 	const struct net_address *from = &link->from[slot], *own = &link->net->local;
-	const struct net_socket *via = net_address_equal(from, own) ? NULL
+	const struct net_socket *via = net_address_equal(from, own) ? nullptr
 	    : standby_find(links, from);
 	struct net_peer peer = link->peers.slot[slot].peer;
 
-	if (via == NULL && peer.address.sa.any.sa_family != own->sa.any.sa_family)
+	if (via == nullptr && peer.address.sa.any.sa_family != own->sa.any.sa_family)
 		peer.address.len = 0;
 	return net_peer_set_via(link->net, via, &peer);
 }
@@ -142,7 +142,7 @@ path_set(const struct links *links, struct link *link, uint32_t node_id,
 	if (r < 0)
 		return r;
 	link->from[slot] = path->local;
-	return link->net == NULL ? 0 : peer_give(links, link, slot);
+	return link->net == nullptr ? 0 : peer_give(links, link, slot);
 }
 
 /* A link with multicast reaches a peer whose address it has not learned, if it knows of it. */
@@ -171,7 +171,7 @@ links_peer_remove(struct links *links, uint32_t node_id)
 {
 	for (size_t i = 0; i < NET_LINKS_MAX; i++) {
 		peers_remove(&links->link[i].peers, node_id);
-		if (links->link[i].net != NULL)
+		if (links->link[i].net != nullptr)
 			net_peer_remove(links->link[i].net, node_id);
 	}
 }
@@ -194,7 +194,7 @@ links_ignore(struct links *links, const uint32_t *node_ids, size_t count)
 {
 	for (size_t i = 0; i < NET_LINKS_MAX; i++) {
 		peers_ignore(&links->link[i].peers, node_ids, count);
-		if (links->link[i].net != NULL)
+		if (links->link[i].net != nullptr)
 			net_ignore(links->link[i].net, node_ids, count);
 	}
 }
@@ -282,7 +282,7 @@ frame_spread(struct links *links, const struct links_frame *frame)
 		bool used = (frame->links >> link & 1) != 0, best = used && better == 0;
 		size_t count = frame->to_count;
 
-		if (frame->routes != NULL) {
+		if (frame->routes != nullptr) {
 			count = recipients_find(frame, link, better, some, &best);
 			used = count > 0;
 		}
@@ -291,7 +291,7 @@ frame_spread(struct links *links, const struct links_frame *frame)
 			net->batch.patience = best ? PATIENCE_ONCE : PATIENCE_NONE;
 		if (!used)
 			continue;
-		link_send(net, frame, frame->routes != NULL ? some : frame->to, count);
+		link_send(net, frame, frame->routes != nullptr ? some : frame->to, count);
 		better |= (uint8_t) (1u << link);
 	}
 	links->pending |= better;
@@ -303,7 +303,7 @@ frame_spread(struct links *links, const struct links_frame *frame)
 void
 links_frame_send(struct links *links, const struct links_frame *frame)
 {
-	bool plain = frame->routes == NULL && !frame->control && !frame->again && !frame->as_data
+	bool plain = frame->routes == nullptr && !frame->control && !frame->again && !frame->as_data
 	    && !frame->tests_size;
 
 	if (plain && frame->links == links->carrier && links->carrier != 0) {
@@ -335,7 +335,7 @@ links_are_busy(struct links *links, uint64_t span_ns)
 {
 	bool found = false;
 
-	for (size_t i = 0; i < links->open_count && links->iba == NULL; i++) {
+	for (size_t i = 0; i < links->open_count && links->iba == nullptr; i++) {
 		struct net *net = links->link[links->order[i]].net;
 		int bytes = 0;
 		const bool full = ioctl(net->fd[0], SIOCOUTQ, &bytes) == 0
@@ -351,7 +351,7 @@ links_are_busy(struct links *links, uint64_t span_ns)
 bool
 links_are_mapped(const struct links *links)
 {
-	return links->iba != NULL && net_is_mapped(links->iba);
+	return links->iba != nullptr && net_is_mapped(links->iba);
 }
 
 /* --- opening and closing --- */
@@ -361,19 +361,19 @@ links_arrange(struct links *links)
 {
 	size_t count = 0;
 
-	links->iba = NULL;
+	links->iba = nullptr;
 	links->carrier = 0;
 	for (uint8_t link = 0; link < NET_LINKS_MAX; link++) {
 		const struct link *one = &links->link[link];
 		size_t at = count;
 
-		if (one->net == NULL)
+		if (one->net == nullptr)
 			continue;
 		for (; at > 0 && links->link[links->order[at - 1]].priority < one->priority; at--)
 			links->order[at] = links->order[at - 1];
 		links->order[at] = link;
 		count++;
-		if (one->net->iba != NULL)
+		if (one->net->iba != nullptr)
 			links->iba = one->net;
 	}
 	links->open_count = count;
@@ -394,10 +394,10 @@ link_close(struct links *links, uint32_t link)
 {
 	struct net *net = links->link[link].net;
 
-	if (net == NULL)
+	if (net == nullptr)
 		return;
 	cs_assert(!net->receiving);
-	net_flush(net, NULL, NULL);
+	net_flush(net, nullptr, nullptr);
 	links->pending &= (uint8_t) ~(1u << link);
 	stats_add(&links->closed, &net->stats);
 	links->closed_overflows += net_overflows(net);
@@ -447,7 +447,7 @@ links_set(struct links *links, uint32_t link, const struct net_config *config)
 	int r = 0;
 
 	with_socket.bound = standby_find(links, &config->local);
-	if (one->net != NULL && is_alike(&one->config, config)) {
+	if (one->net != nullptr && is_alike(&one->config, config)) {
 		r = link_change(one, &with_socket);
 		/* Two links may exchange their addresses, so one must let go first. */
 		if (r == -EADDRINUSE && links->open_count > 1)

@@ -50,14 +50,14 @@ net_new(const struct net_config *config, struct net **ret_net)
 	    || config->frame_bytes_max > UDP_PAYLOAD_BYTES_MAX)
 		return -EINVAL;
 	net = calloc(1, sizeof *net);
-	if (net == NULL)
+	if (net == nullptr)
 		return -ENOMEM;
-	net->transport = config->verbs != NULL ? &iba_transport : transport_table[config->kind];
+	net->transport = config->verbs != nullptr ? &iba_transport : transport_table[config->kind];
 	net->notice = config->notice;
 	net->notice_host = config->notice_host;
 	net->local = config->local;
 	net->dscp = config->dscp;
-	net->now_ns = config->now_ns != NULL ? config->now_ns : clock_now_ns;
+	net->now_ns = config->now_ns != nullptr ? config->now_ns : clock_now_ns;
 	net->group = config->multicast;
 	net->frame_bytes_max = config->frame_bytes_max;
 	net->fragment_bytes_max = config->fragment_bytes_max;
@@ -84,16 +84,16 @@ net_new(const struct net_config *config, struct net **ret_net)
 struct net *
 net_free(struct net *net)
 {
-	if (net == NULL)
-		return NULL;
-	if (net->transport->close != NULL)
+	if (net == nullptr)
+		return nullptr;
+	if (net->transport->close != nullptr)
 		net->transport->close(net);
 	for (size_t i = 0; i < net->fd_count; i++)
 		(void) close(net->fd[i]);
 	free(net->rx.buffer);
 	free(net->seal.arena);
 	free(net);
-	return NULL;
+	return nullptr;
 }
 
 size_t
@@ -105,7 +105,7 @@ net_fds(const struct net *net, int fds[NET_FDS_MAX])
 void
 net_ready(struct net *net, int fd)
 {
-	if (net->transport->ready != NULL)
+	if (net->transport->ready != nullptr)
 		net->transport->ready(net, fd);
 }
 
@@ -124,7 +124,7 @@ net_rebind(struct net *net, const struct net_config *config)
 	if (r < 0)
 		return r;
 	net->local = config->local;
-	r = net->transport->sender_set == NULL ? 0
+	r = net->transport->sender_set == nullptr ? 0
 	    : net->transport->sender_set(net, net->interface);
 	if (r == 0)
 		r = local_take(net);
@@ -137,7 +137,7 @@ net_rebind(struct net *net, const struct net_config *config)
 		net->dscp = config->dscp;
 		net->priority.yields = false;
 	}
-	if (r == 0 && net->transport->moved != NULL)
+	if (r == 0 && net->transport->moved != nullptr)
 		net->transport->moved(net);
 	(void) close(old);
 	return r;
@@ -152,7 +152,7 @@ net_dscp_set(struct net *net, uint8_t dscp)
 	if (r < 0 || dscp == net->dscp)
 		return r;
 	net->dscp = dscp;
-	if (net->transport->moved != NULL)
+	if (net->transport->moved != nullptr)
 		net->transport->moved(net);
 	return 0;
 }
@@ -176,7 +176,7 @@ net_receive(struct net *net, size_t budget, net_receive_fn receive, net_refused_
 	taken = net->transport->receive(net, budget, receive, host);
 	net->receiving = false;
 	/* Woken with nothing to receive: then it was an error, and is still waiting to be read. */
-	if (taken == 0 && net->iba == NULL)
+	if (taken == 0 && net->iba == nullptr)
 		net->errors_waiting = true;
 	evidence_report(net, refused, host);
 	return taken;
@@ -185,13 +185,13 @@ net_receive(struct net *net, size_t budget, net_receive_fn receive, net_refused_
 bool
 net_is_mapped(const struct net *net)
 {
-	return net->iba != NULL && iba_port_works(net->iba);
+	return net->iba != nullptr && iba_port_works(net->iba);
 }
 
 bool
 net_rest(struct net *net)
 {
-	return net->transport->rest != NULL && net->transport->rest(net);
+	return net->transport->rest != nullptr && net->transport->rest(net);
 }
 
 void
@@ -211,7 +211,7 @@ net_reply_via(struct net *net, const struct net_socket *via, const struct net_ad
 	if (slot != NET_SLOT_NONE && net->peers.slot[slot].ignored)
 		return;
 	data = seal_frame(net, data, &len);
-	if (data != NULL)
+	if (data != nullptr)
 		batch_send_via(net, via, to, data, len);
 }
 
@@ -219,7 +219,7 @@ void
 net_send(struct net *net, const uint32_t *node_ids, size_t count, const uint8_t *data, size_t len)
 {
 	data = seal_frame(net, data, &len);
-	if (data != NULL)
+	if (data != nullptr)
 		net->transport->send(net, node_ids, count, data, len);
 }
 
@@ -228,7 +228,7 @@ net_send_as_data(struct net *net, const uint32_t *node_ids, size_t count, const 
     size_t len)
 {
 	data = seal_frame(net, data, &len);
-	if (data != NULL)
+	if (data != nullptr)
 		net->transport->send_as_data(net, node_ids, count, data, len);
 }
 
@@ -267,7 +267,7 @@ peer_forget(struct net *net, uint32_t node_id)
 {
 	uint16_t slot = peers_find(&net->peers, node_id);
 
-	if (slot != NET_SLOT_NONE && net->transport->peer_forget != NULL)
+	if (slot != NET_SLOT_NONE && net->transport->peer_forget != nullptr)
 		net->transport->peer_forget(net, slot);
 }
 
@@ -276,7 +276,7 @@ peer_forget(struct net *net, uint32_t node_id)
 int
 net_peer_set_via(struct net *net, const struct net_socket *via, const struct net_peer *peer)
 {
-	const struct net_address *local = via != NULL ? &via->local : &net->local;
+	const struct net_address *local = via != nullptr ? &via->local : &net->local;
 	const uint16_t slot = peers_find(&net->peers, peer->node_id);
 	const bool is_same = slot != NET_SLOT_NONE && net->peers.slot[slot].via == via
 	    && net_address_equal(&net->peers.slot[slot].peer.address, &peer->address);
@@ -298,7 +298,7 @@ net_peer_set_via(struct net *net, const struct net_socket *via, const struct net
 int
 net_peer_set(struct net *net, const struct net_peer *peer)
 {
-	return net_peer_set_via(net, NULL, peer);
+	return net_peer_set_via(net, nullptr, peer);
 }
 
 void
@@ -319,7 +319,7 @@ struct net_peer_counts
 net_peer_counts(const struct net *net, uint32_t node_id)
 {
 	uint16_t slot = peers_find(&net->peers, node_id);
-	struct net_peer_counts counts = { 0 };
+	struct net_peer_counts counts = {};
 
 	if (slot == NET_SLOT_NONE)
 		return counts;
@@ -361,7 +361,7 @@ int
 net_interface_set(struct net *net, unsigned int interface, struct net_join *ret_join)
 {
 	peers_greet(net);
-	if (net->transport->interface_set == NULL)
+	if (net->transport->interface_set == nullptr)
 		return -EOPNOTSUPP;
 	return net->transport->interface_set(net, interface, ret_join);
 }
@@ -384,7 +384,7 @@ net_overflows(const struct net *net)
 	uint64_t count = 0;
 
 	for (size_t i = 0; i < net->fd_count; i++) {
-		uint32_t memory[SK_MEMINFO_VARS] = { 0 };
+		uint32_t memory[SK_MEMINFO_VARS] = {};
 		socklen_t len = sizeof memory;
 
 		if (getsockopt(net->fd[i], SOL_SOCKET, SO_MEMINFO, memory, &len) == 0)

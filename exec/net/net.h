@@ -21,7 +21,6 @@
 #ifndef NET_NET_H
 #define NET_NET_H
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <netinet/in.h>

@@ -46,11 +46,11 @@
 #define NET_RX_ERRORS_MAX	8u	/* pending socket errors met by one receive */
 #define NET_EVIDENCE_READ_MAX	1024u	/* errors read from a queue at a time */
 
-_Static_assert(NET_SLOTS < NET_SLOT_NONE, "slots and the mark for none");
-_Static_assert(NET_HASH_SLOTS >= 2 * NET_PEERS_MAX, "a probe always ends");
-_Static_assert((NET_HASH_SLOTS & (NET_HASH_SLOTS - 1)) == 0, "hashes are masked");
-_Static_assert(NET_BATCH_MAX >= NET_TRAIN_SEGMENTS_MAX, "one train fits in a batch");
-_Static_assert(NET_SOCKETS_MAX <= NET_FDS_MAX, "all can be polled");
+static_assert(NET_SLOTS < NET_SLOT_NONE, "slots and the mark for none");
+static_assert(NET_HASH_SLOTS >= 2 * NET_PEERS_MAX, "a probe always ends");
+static_assert((NET_HASH_SLOTS & (NET_HASH_SLOTS - 1)) == 0, "hashes are masked");
+static_assert(NET_BATCH_MAX >= NET_TRAIN_SEGMENTS_MAX, "one train fits in a batch");
+static_assert(NET_SOCKETS_MAX <= NET_FDS_MAX, "all can be polled");
 
 struct net_peer_slot {
 	struct net_peer peer;
@@ -93,7 +93,7 @@ struct batch_train {
 };
 
 struct batch_control {
-	_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(uint16_t))];
+	alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(uint16_t))];
 };
 
 /* Whether a flush waits for a full kernel. */
@@ -157,7 +157,7 @@ struct rx {
 	struct iovec iov[NET_RX_SLOTS];
 	struct net_address source[NET_RX_SLOTS];
 	struct {
-		_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(int))];
+		alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(int))];
 	} control[NET_RX_SLOTS];
 };
 
@@ -224,7 +224,7 @@ struct net {
 static inline int
 net_fd(const struct net *net, const struct net_socket *via)
 {
-	return via != NULL ? via->fd : net->fd[0];
+	return via != nullptr ? via->fd : net->fd[0];
 }
 
 /* net.c: net_peer_set() and net_reply() for any socket. */

@@ -123,7 +123,7 @@ peers_set(struct peers *peers, const struct net_peer *peer)
 		.peer = *peer,
 		.used = true,
 		.ignored = peers_ignores(peers, peer->node_id),
-		.counts = slot->used ? slot->counts : (struct net_peer_counts) { 0 },
+		.counts = slot->used ? slot->counts : (struct net_peer_counts) {},
 	};
 	peers_rehash(peers);
 	cs_assert(peers_find(peers, peer->node_id) == at);

@@ -16,7 +16,7 @@ int
 rx_init(struct rx *rx)
 {
 	rx->buffer = malloc((size_t) NET_RX_SLOTS * NET_RX_SLOT_BYTES);
-	if (rx->buffer == NULL)
+	if (rx->buffer == nullptr)
 		return -ENOMEM;
 	for (size_t i = 0; i < NET_RX_SLOTS; i++) {
 		rx->iov[i] = (struct iovec) {
@@ -49,7 +49,7 @@ rx_segment_bytes(struct msghdr *header)
 {
 	struct cmsghdr *cmsg;
 
-	for (cmsg = CMSG_FIRSTHDR(header); cmsg != NULL; cmsg = CMSG_NXTHDR(header, cmsg)) {
+	for (cmsg = CMSG_FIRSTHDR(header); cmsg != nullptr; cmsg = CMSG_NXTHDR(header, cmsg)) {
 		int value;
 
 		if (cmsg->cmsg_level != IPPROTO_UDP || cmsg->cmsg_type != UDP_GRO
@@ -88,7 +88,7 @@ void
 rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, size_t segment,
     const struct net_address *source, net_receive_fn receive, void *host)
 {
-	struct net_peer_counts unknown = { 0 };
+	struct net_peer_counts unknown = {};
 	struct net_peer_counts *counts = slot != NET_SLOT_NONE ? &net->peers.slot[slot].counts
 	    : &unknown;
 
@@ -101,9 +101,9 @@ rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, size_t s
 		data += len;
 		left -= len;
 		counts->rx_packets++;
-		if (net->seal.keys.own != NULL || net->seal.keys.has_other)
+		if (net->seal.keys.own != nullptr || net->seal.keys.has_other)
 			frame = seal_open(net, datagram, &len, source, counts);
-		if (frame == NULL)
+		if (frame == nullptr)
 			continue;
 		counts->heard_ns = net->received_ns;
 		receive(host, frame, len, source);
@@ -149,7 +149,7 @@ socket_receive(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 		int got;
 
 		rx_prepare(&net->rx, wanted);
-		got = recvmmsg(fd, net->rx.message, (unsigned int) wanted, MSG_DONTWAIT, NULL);
+		got = recvmmsg(fd, net->rx.message, (unsigned int) wanted, MSG_DONTWAIT, nullptr);
 		net->stats.rx_calls++;
 		if (fd == net->fd[0] && got < (int) wanted)
 			net->rx.behind_ns = 0;

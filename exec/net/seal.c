@@ -17,7 +17,7 @@ seal_init(struct net *net, const struct net_config *config)
 	/* A key may come later.  Until then no page of this is used. */
 	net->seal.arena = malloc(NET_SEAL_ARENA_BYTES);
 	net->seal.turn_due = true;
-	return net->seal.arena == NULL ? -ENOMEM : 0;
+	return net->seal.arena == nullptr ? -ENOMEM : 0;
 }
 
 void
@@ -32,7 +32,7 @@ net_keys_greet(struct net *net)
 	struct crypto *key = net->seal.keys.other;
 	uint8_t frame[NET_SEAL_BYTES];
 
-	if (key == NULL)
+	if (key == nullptr)
 		return;
 	crypto_turn(key);
 	for (size_t i = 0; i < NET_PEERS_MAX; i++) {
@@ -51,18 +51,18 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 	size_t room = *len + NET_SEAL_BYTES;
 	uint8_t *at;
 
-	if (seal->keys.own == NULL)
+	if (seal->keys.own == nullptr)
 		return data;
 	if (room > net->frame_bytes_max) {
 		net->stats.tx_errors++;
-		return NULL;
+		return nullptr;
 	}
 	if (seal->arena_used + room > NET_SEAL_ARENA_BYTES)
 		batch_flush(net);
 	if (net->batch.entry_count == 0) {
 		seal->arena_used = 0;
 		/* Frames for a port never wait in the batch. */
-		if (net->iba == NULL || seal->turn_due)
+		if (net->iba == nullptr || seal->turn_due)
 			crypto_turn(seal->keys.own);
 		seal->turn_due = false;
 	}
@@ -70,7 +70,7 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 	*len = crypto_seal(seal->keys.own, data, *len, at);
 	if (*len == 0) {
 		net->stats.tx_errors++;
-		return NULL;
+		return nullptr;
 	}
 	seal->arena_used += (room + 15) & ~(size_t) 15;
 	return at;
@@ -82,11 +82,11 @@ key_for(const struct net_keys *keys, const uint8_t *data, size_t len)
 {
 	if (!keys->has_other)
 		return keys->own;
-	if (keys->own != NULL && keys->other != NULL)
+	if (keys->own != nullptr && keys->other != nullptr)
 		return crypto_recognises(keys->other, data, len) ? keys->other : keys->own;
 	if (!crypto_is_sealed(data, len))
-		return NULL;
-	return keys->own != NULL ? keys->own : keys->other;
+		return nullptr;
+	return keys->own != nullptr ? keys->own : keys->other;
 }
 
 const uint8_t *
@@ -99,24 +99,24 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 	enum crypto_verdict verdict;
 	bool strange;
 
-	if (key == NULL)
+	if (key == nullptr)
 		return data;
 	verdict = crypto_open(key, data, *len, &opened);
 	strange = verdict == CRYPTO_CLEAR || verdict == CRYPTO_OTHER_KEY
 	    || verdict == CRYPTO_OTHER_CIPHER;
 	if (opened.reply_len > 0) {
 		batch_send_via(net, net->rx.via, source, opened.reply, opened.reply_len);
-		if (seal->spread != NULL)
+		if (seal->spread != nullptr)
 			seal->spread(seal->spread_host, net, source, opened.reply,
 			    opened.reply_len);
 	}
 	counts->rx_errors += strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
 	if (verdict == CRYPTO_OPENED) {
 		*len = opened.len;
-		return opened.len > 0 ? opened.data : NULL;
+		return opened.len > 0 ? opened.data : nullptr;
 	}
 	net->stats.rx_dropped[verdict]++;
-	if ((strange || verdict == CRYPTO_FOREIGN) && seal->strange != NULL)
+	if ((strange || verdict == CRYPTO_FOREIGN) && seal->strange != nullptr)
 		seal->strange(seal->strange_host, verdict, source, data, *len);
-	return NULL;
+	return nullptr;
 }

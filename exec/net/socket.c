@@ -64,7 +64,7 @@ oversize_set(const struct net *net, int fd, int family, enum oversize oversize)
 {
 	int mode = net->narrow ? IP_PMTUDISC_DO : IP_PMTUDISC_PROBE;
 
-	_Static_assert(IP_PMTUDISC_DO == IPV6_PMTUDISC_DO && IP_PMTUDISC_WANT == IPV6_PMTUDISC_WANT
+	static_assert(IP_PMTUDISC_DO == IPV6_PMTUDISC_DO && IP_PMTUDISC_WANT == IPV6_PMTUDISC_WANT
 	    && IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "both families have the same modes");
 	if (oversize == OVERSIZE_FRAGMENT || net->fragment_bytes_max >= net->frame_bytes_max)
 		mode = IP_PMTUDISC_WANT;
@@ -77,7 +77,7 @@ oversize_set(const struct net *net, int fd, int family, enum oversize oversize)
 void
 socket_oversize_set(const struct net *net, const struct net_socket *via, enum oversize oversize)
 {
-	const struct net_address *local = via != NULL ? &via->local : &net->local;
+	const struct net_address *local = via != nullptr ? &via->local : &net->local;
 
 	oversize_set(net, net_fd(net, via), local->sa.any.sa_family, oversize);
 }
@@ -153,7 +153,7 @@ int
 socket_open(struct net *net, const struct net_config *config, const struct net_address *local,
     bool shared, int *ret_fd)
 {
-	const bool is_bound = config->bound != NULL && !shared;
+	const bool is_bound = config->bound != nullptr && !shared;
 	int fd;
 
 	cs_assert(net->fd_count < NET_SOCKETS_MAX);
@@ -184,10 +184,10 @@ socket_interface_find(const struct net_address *local, unsigned int *ret_index,
 
 	if (getifaddrs(&list) < 0)
 		return -errno;
-	for (at = list; at != NULL && index == 0; at = at->ifa_next) {
+	for (at = list; at != nullptr && index == 0; at = at->ifa_next) {
 		struct net_address address = { .len = local->len };
 
-		if (at->ifa_addr == NULL || at->ifa_addr->sa_family != local->sa.any.sa_family)
+		if (at->ifa_addr == nullptr || at->ifa_addr->sa_family != local->sa.any.sa_family)
 			continue;
 		if (at->ifa_addr->sa_family == AF_INET) {
 			address.sa.v4 = *(const struct sockaddr_in *) (const void *) at->ifa_addr;

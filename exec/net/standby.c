@@ -10,7 +10,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-_Static_assert(NET_STANDBY_MAX <= 64, "a set of standby sockets is a uint64_t");
+static_assert(NET_STANDBY_MAX <= 64, "a set of standby sockets is a uint64_t");
 
 const struct net_socket *
 standby_find(const struct links *links, const struct net_address *local)
@@ -18,7 +18,7 @@ standby_find(const struct links *links, const struct net_address *local)
 	for (size_t i = 0; i < NET_STANDBY_MAX; i++)
 		if (net_address_equal(&links->standby[i].local, local))
 			return &links->standby[i];
-	return NULL;
+	return nullptr;
 }
 
 /* The link that is bound to this address, or NULL. */
@@ -31,13 +31,14 @@ link_at(const struct links *links, const struct net_address *local)
 		if (net_address_equal(&net->local, local))
 			return net;
 	}
-	return NULL;
+	return nullptr;
 }
 
 int
 links_bind_try(const struct links *links, const struct net_address *local)
 {
-	const bool is_bound = link_at(links, local) != NULL || standby_find(links, local) != NULL;
+	const bool is_bound = link_at(links, local) != nullptr
+	    || standby_find(links, local) != nullptr;
 	int fd, r = 0;
 
 	if (is_bound)
@@ -61,7 +62,7 @@ descriptor_open(const struct links *links, const struct net_address *local)
 
 	if (links->open_count == 0)
 		return -ENETDOWN;
-	if (holder == NULL)
+	if (holder == nullptr)
 		return socket_bind(best->net, &best->config, local, /* shared= */ false);
 	fd = fcntl(holder->fd[0], F_DUPFD_CLOEXEC, 3);
 	return fd < 0 ? -errno : fd;
@@ -74,7 +75,7 @@ links_standby_open(struct links *links, const struct net_address *local)
 	size_t number = 0;
 	int fd;
 
-	if (known != NULL)
+	if (known != nullptr)
 		return (int) (known - links->standby);
 	while (number < NET_STANDBY_MAX && links->standby[number].local.len != 0)
 		number++;
@@ -106,7 +107,7 @@ links_standby_keep(struct links *links, uint64_t numbers)
 		if ((numbers >> i & 1) == 0) {
 			(void) close(one->fd);
 			one->local.len = 0;
-		} else if (link_at(links, &one->local) == NULL) {
+		} else if (link_at(links, &one->local) == nullptr) {
 			(void) socket_dscp_set(one->fd, one->local.sa.any.sa_family, dscp);
 		}
 	}
@@ -119,7 +120,7 @@ links_standby_fd(const struct links *links, size_t number)
 	const struct net_socket *one = &links->standby[number];
 
 	cs_assert(one->local.len != 0);
-	return link_at(links, &one->local) != NULL ? -1 : one->fd;
+	return link_at(links, &one->local) != nullptr ? -1 : one->fd;
 }
 
 size_t
@@ -134,7 +135,7 @@ links_standby_receive(struct links *links, size_t number, uint32_t link, size_t 
 	net->receiving = true;
 	net->rx.via = via;
 	taken = socket_receive(net, via->fd, budget, receive, host);
-	net->rx.via = NULL;
+	net->rx.via = nullptr;
 	net->receiving = false;
 	if (taken == 0)
 		(void) evidence_read(net, via);
@@ -146,11 +147,11 @@ void
 links_path_send(struct links *links, const struct net_path *path, const uint8_t *data, size_t len)
 {
 	struct net *net = link_at(links, &path->local);
-	const struct net_socket *via = net == NULL ? standby_find(links, &path->local) : NULL;
+	const struct net_socket *via = net == nullptr ? standby_find(links, &path->local) : nullptr;
 
-	if (via != NULL)
+	if (via != nullptr)
 		net = links->link[links->order[0]].net;
-	if (net != NULL)
+	if (net != nullptr)
 		net_reply_via(net, via, &path->remote, data, len);
 }
 
@@ -158,9 +159,9 @@ const struct net_address *
 links_peer_standby(const struct links *links, uint32_t link, uint32_t node_id)
 {
 	const struct net *net = links_net(links, link);
-	const uint16_t slot = net == NULL ? NET_SLOT_NONE : peers_find(&net->peers, node_id);
+	const uint16_t slot = net == nullptr ? NET_SLOT_NONE : peers_find(&net->peers, node_id);
 
-	if (slot == NET_SLOT_NONE || net->peers.slot[slot].via == NULL)
-		return NULL;
+	if (slot == NET_SLOT_NONE || net->peers.slot[slot].via == nullptr)
+		return nullptr;
 	return &net->peers.slot[slot].via->local;
 }

@@ -15,7 +15,6 @@
  */
 #ifndef NET_VERBS_H
 #define NET_VERBS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

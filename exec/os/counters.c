@@ -79,7 +79,7 @@ number_after(const char *text, const char *key)
 {
 	const char *at = strstr(text, key);
 
-	return at == NULL ? 0 : strtoull(at + strlen(key), NULL, 10);
+	return at == nullptr ? 0 : strtoull(at + strlen(key), nullptr, 10);
 }
 
 /* --- cgroups --- */
@@ -90,7 +90,7 @@ line_find(const char *controller)
 {
 	const size_t len = strlen(controller);
 
-	for (const char *at = kernel.groups; (at = strchr(at, ':')) != NULL;
+	for (const char *at = kernel.groups; (at = strchr(at, ':')) != nullptr;
 	    at += strcspn(at, "\n")) {
 		bool found = false;
 
@@ -103,7 +103,7 @@ line_find(const char *controller)
 		if (found && at[0] == ':' && at[1] == '/')
 			return at + 1;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the inode of the directory, or 0.  A container may have a lower level at the mount point,
@@ -114,7 +114,7 @@ group_find(const char *controller, const char *mount, struct group *ret_group)
 	const char *at = line_find(controller);
 	struct stat st;
 
-	for (; at != NULL && strncmp(at, "/..", 3) != 0; at += 1 + strcspn(at + 1, "/\n")) {
+	for (; at != nullptr && strncmp(at, "/..", 3) != 0; at += 1 + strcspn(at + 1, "/\n")) {
 		struct text text = text_begin(ret_group->path, sizeof ret_group->path);
 		const int len = (int) strcspn(at, "\n");
 
@@ -135,7 +135,7 @@ group_up(struct group *group)
 {
 	char *slash = strrchr(group->path, '/');
 
-	if (slash == NULL || (size_t) (slash - group->path) < group->top)
+	if (slash == nullptr || (size_t) (slash - group->path) < group->top)
 		return false;
 	*slash = '\0';
 	return true;
@@ -166,7 +166,7 @@ quotas_open(void)
 		if (kernel.quotas_seen)
 			return;
 		*fd = file_open(group.path, "cpu.stat.local");
-		kernel.quotas_seen = strstr(text_of(*fd), "throttled_") != NULL;
+		kernel.quotas_seen = strstr(text_of(*fd), "throttled_") != nullptr;
 		if (*fd < 0)
 			*fd = file_open(group.path, "cpu.stat");
 		if (kernel.quotas_seen || !group_up(&group))
@@ -210,7 +210,7 @@ groups_open(void)
 	if (kernel.fd[FILE_MEMORY] < 0)
 		kernel.fd[FILE_MEMORY] = file_open(kernel.root, "proc/pressure/memory");
 	kernel.cpu = unified;
-	kernel.cpu_id = line_find("cpu") == NULL ? kernel.unified_id
+	kernel.cpu_id = line_find("cpu") == nullptr ? kernel.unified_id
 	    : group_find("cpu", "/cpu", &kernel.cpu);
 	quotas_open();
 	freezer_open();
@@ -250,7 +250,7 @@ counters_begin(const char *root)
 
 	kernel.root = root;
 	for (unsigned int i = 0; i < FILE_COUNT; i++)
-		kernel.fd[i] = names[i] == NULL ? -1 : file_open(root, names[i]);
+		kernel.fd[i] = names[i] == nullptr ? -1 : file_open(root, names[i]);
 	(void) counters_follow();
 }
 
@@ -260,7 +260,7 @@ processors_read(uint64_t *value)
 	const uint64_t tick_ns = SEC_NS / (uint64_t) sysconf(_SC_CLK_TCK);
 	char *end;
 
-	for (const char *at = text_of(kernel.fd[FILE_STAT]); (at = strstr(at, "\ncpu")) != NULL;
+	for (const char *at = text_of(kernel.fd[FILE_STAT]); (at = strstr(at, "\ncpu")) != nullptr;
 	    at = end) {
 		const unsigned long cpu = strtoul(at + 4, &end, 10) % COUNTERS_CPUS;
 
@@ -324,7 +324,7 @@ is_guest(void)
 	bool found = false;
 
 	for (size_t i = 0; i < sizeof signs / sizeof signs[0] && !found; i++)
-		found = strstr(text_at(kernel.root, signs[i][0]), signs[i][1]) != NULL;
+		found = strstr(text_at(kernel.root, signs[i][0]), signs[i][1]) != nullptr;
 	return found;
 }
 

@@ -6,7 +6,6 @@
  */
 #ifndef OS_COUNTERS_H
 #define OS_COUNTERS_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define COUNTERS_CPUS	256u	/* further processors are added to these */

@@ -10,11 +10,8 @@
 #define DESCRIPTORS	24u
 
 static int32_t
-on_nothing(int32_t fd, int32_t revents, void *data)
+on_nothing(int32_t, int32_t, void *)
 {
-	(void) fd;
-	(void) revents;
-	(void) data;
 	return 0;
 }
 
@@ -28,7 +25,8 @@ loop_room_make(qb_loop_t *loop)
 		fds[count] = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 		if (fds[count] < 0)
 			break;
-		(void) qb_loop_poll_add(loop, QB_LOOP_LOW, fds[count++], POLLIN, NULL, on_nothing);
+		(void) qb_loop_poll_add(loop, QB_LOOP_LOW, fds[count++], POLLIN, nullptr,
+		    on_nothing);
 	}
 	while (count > 0) {
 		(void) qb_loop_poll_del(loop, fds[--count]);

@@ -52,7 +52,7 @@ heap_locked_bytes(void)
 {
 	const char *end = sbrk(0);
 
-	return heap_mark != NULL && end > heap_mark ? (size_t) (end - heap_mark) : 0;
+	return heap_mark != nullptr && end > heap_mark ? (size_t) (end - heap_mark) : 0;
 }
 
 /* Events or frames that waited have made the heap grow.  The kernel takes no locked pages back from

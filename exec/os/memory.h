@@ -3,7 +3,6 @@
  */
 #ifndef OS_MEMORY_H
 #define OS_MEMORY_H
-#include <stdbool.h>
 
 bool memory_lockable(void);
 int memory_lock_all(void);	/* 0, or -1 and errno */

@@ -65,7 +65,7 @@ spare_take(int dir_fd, const char *new_name, char name[SPARE_NAME_BYTES])
 	for (unsigned int i = 0; i < SPARES; i++)
 		if (renameat(dir_fd, spare_name(i, name), dir_fd, new_name) == 0)
 			return name;
-	return NULL;
+	return nullptr;
 }
 
 static int
@@ -99,7 +99,7 @@ int
 state_file_write(const char *dir, const char *name, const void *data, size_t len, bool durable)
 {
 	char new_name[NAME_MAX + 1], buffer[SPARE_NAME_BYTES];
-	const char *spare = NULL;
+	const char *spare = nullptr;
 	int dir_fd, r;
 
 	if (snprintf(new_name, sizeof new_name, "%s.new", name) >= (int) sizeof new_name)
@@ -110,12 +110,12 @@ state_file_write(const char *dir, const char *name, const void *data, size_t len
 	r = content_write(dir_fd, new_name, O_CREAT | O_TRUNC, data, len, durable);
 	if ((r == -ENOSPC || r == -EDQUOT) && len <= SPARE_BYTES)
 		spare = spare_take(dir_fd, new_name, buffer);
-	if (spare != NULL)
+	if (spare != nullptr)
 		r = content_write(dir_fd, new_name, 0, data, len, durable);
 	if (r == 0 && durable)
-		r = file_replace(dir_fd, new_name, name, spare != NULL);
+		r = file_replace(dir_fd, new_name, name, spare != nullptr);
 	/* After a failure, the disk may still know this file under the name of the real one. */
-	if (r == 0 && spare != NULL)
+	if (r == 0 && spare != nullptr)
 		(void) renameat(dir_fd, new_name, dir_fd, spare);
 	else if (r < 0 || !durable)
 		(void) unlinkat(dir_fd, new_name, 0);

@@ -6,7 +6,6 @@
  */
 #ifndef CORE_STATE_FILE_H
 #define CORE_STATE_FILE_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

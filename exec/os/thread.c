@@ -44,7 +44,7 @@ thread_start(pthread_t *ret_thread, void *(*run)(void *), void *argument)
 		(void) sigdelset(&all, faults[i]);
 	(void) pthread_sigmask(SIG_SETMASK, &all, &before);
 	r = pthread_create(ret_thread, &attr, run, argument);
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	(void) pthread_sigmask(SIG_SETMASK, &before, nullptr);
 	(void) pthread_attr_destroy(&attr);
 	if (r != EAGAIN)
 		return -r;
@@ -62,10 +62,11 @@ inheritance_works(void)
 	uint32_t word = 0;
 	bool ours;
 
-	if (syscall(SYS_futex, &word, FUTEX_LOCK_PI_PRIVATE, 0, NULL, NULL, 0) != 0)
+	if (syscall(SYS_futex, &word, FUTEX_LOCK_PI_PRIVATE, 0, nullptr, nullptr, 0) != 0)
 		return false;
 	ours = word == (uint32_t) gettid();
-	return syscall(SYS_futex, &word, FUTEX_UNLOCK_PI_PRIVATE, 0, NULL, NULL, 0) == 0 && ours;
+	return syscall(SYS_futex, &word, FUTEX_UNLOCK_PI_PRIVATE, 0, nullptr, nullptr, 0) == 0
+	    && ours;
 }
 
 void
@@ -76,6 +77,6 @@ thread_lock_init(pthread_mutex_t *lock)
 	(void) pthread_mutexattr_init(&attr);
 	(void) pthread_mutexattr_setprotocol(&attr, PTHREAD_PRIO_INHERIT);
 	if (!inheritance_works() || pthread_mutex_init(lock, &attr) != 0)
-		(void) pthread_mutex_init(lock, NULL);
+		(void) pthread_mutex_init(lock, nullptr);
 	(void) pthread_mutexattr_destroy(&attr);
 }

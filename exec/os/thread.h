@@ -6,7 +6,6 @@
 #ifndef CORE_THREAD_H
 #define CORE_THREAD_H
 #include <pthread.h>
-#include <stdbool.h>
 
 /* The one way to start a thread of the daemon: with plain scheduling, a small stack, and all
  * signals blocked but those of its own faults.  0 or -errno. */

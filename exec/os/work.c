@@ -34,9 +34,9 @@ work_fd(void)
 void *
 work_next(const struct work_queue *queue, const void *job)
 {
-	struct work_job *next = job == NULL ? jobs : ((const struct work_job *) job)->next;
+	struct work_job *next = job == nullptr ? jobs : ((const struct work_job *) job)->next;
 
-	while (next != NULL && next->queue != queue)
+	while (next != nullptr && next->queue != queue)
 		next = next->next;
 	return next;
 }
@@ -56,11 +56,11 @@ queue_thread(void *argument)
 
 	(void) pthread_mutex_lock(&lock);
 	for (;;) {
-		struct work_job *job = work_next(queue, NULL);
+		struct work_job *job = work_next(queue, nullptr);
 
-		while (job != NULL && job->state != WORK_WAITS)
+		while (job != nullptr && job->state != WORK_WAITS)
 			job = work_next(queue, job);
-		if (job != NULL) {
+		if (job != nullptr) {
 			job->state = WORK_RUNS;
 			(void) pthread_mutex_unlock(&lock);
 			job->run(job);
@@ -76,7 +76,7 @@ queue_thread(void *argument)
 	}
 	queue->thread_count--;
 	(void) pthread_mutex_unlock(&lock);
-	return NULL;
+	return nullptr;
 }
 
 /* Provides for one more job.  If no thread can be added, the job waits for one of the others.  The
@@ -89,7 +89,7 @@ room_make(struct work_queue *queue)
 	int r;
 
 	cs_assert(queue->threads_max > 0);
-	for (const struct work_job *job = NULL; (job = work_next(queue, job)) != NULL;)
+	for (const struct work_job *job = nullptr; (job = work_next(queue, job)) != nullptr;)
 		count += job->state != WORK_ENDED;
 	if (queue->jobs_max > 0 && count >= queue->jobs_max)
 		return -EBUSY;
@@ -114,7 +114,7 @@ queue_append(struct work_queue *queue, struct work_job *job)
 
 	if (r < 0)
 		return r;
-	while (*end != NULL)
+	while (*end != nullptr)
 		end = &(*end)->next;
 	(void) pthread_mutex_lock(&lock);
 	r = room_make(queue);
@@ -127,7 +127,7 @@ queue_append(struct work_queue *queue, struct work_job *job)
 int
 work_prepare(struct work_queue *queue)
 {
-	return queue_append(queue, NULL);
+	return queue_append(queue, nullptr);
 }
 
 int
@@ -137,7 +137,7 @@ work_add(struct work_queue *queue, struct work_job *job)
 
 	job->state = WORK_WAITS;
 	job->queue = queue;
-	job->next = NULL;
+	job->next = nullptr;
 	r = queue_append(queue, job);
 	if (r < 0)
 		job->release(job);
@@ -149,10 +149,10 @@ work_add(struct work_queue *queue, struct work_job *job)
 void
 work_abandon(const void *owner)
 {
-	for (struct work_job *job = jobs; job != NULL; job = job->next) {
+	for (struct work_job *job = jobs; job != nullptr; job = job->next) {
 		if (job->owner != owner)
 			continue;
-		job->owner = NULL;
+		job->owner = nullptr;
 		(void) pthread_mutex_lock(&lock);
 		if (job->state == WORK_WAITS && job->queue->finish_ms == 0)
 			job_end(job);
@@ -175,7 +175,7 @@ work_report(int wait_ms)
 	job = *at;
 	*at = job->next;
 	(void) pthread_mutex_unlock(&lock);
-	if (job->owner != NULL)
+	if (job->owner != nullptr)
 		job->done(job->owner, job);
 	job->release(job);
 	return true;
@@ -184,7 +184,7 @@ work_report(int wait_ms)
 static bool
 is_awaited(unsigned int waited_ms)
 {
-	for (const struct work_job *job = jobs; job != NULL; job = job->next)
+	for (const struct work_job *job = jobs; job != nullptr; job = job->next)
 		if (waited_ms < job->queue->finish_ms)
 			return true;
 	return false;

@@ -8,7 +8,6 @@
 #ifndef OS_WORK_H
 #define OS_WORK_H
 #include <semaphore.h>
-#include <stdbool.h>
 
 /* A queue is a static variable, because its threads may hang until the process ends. */
 struct work_queue {

@@ -53,7 +53,7 @@ pathset_find(struct pathset *set, const struct net_path *path)
 	for (size_t i = 0; i < set->count; i++)
 		if (net_path_equal(&set->entry[i].path, path))
 			return &set->entry[i];
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -91,7 +91,7 @@ pathset_add(struct pathset *set, const struct net_path *path, enum pathset_role 
 {
 	struct pathset_entry *entry = pathset_find(set, path);
 
-	if (entry != NULL)
+	if (entry != nullptr)
 		return entry;
 	if (set->count == PATHSET_MAX)
 		room_make(set);
@@ -115,7 +115,7 @@ planned_replace(struct pathset *set, const struct net_path *paths, size_t count)
 	for (size_t i = 0; i < before.count; i++) {
 		struct pathset_entry one = before.entry[i], *entry;
 
-		if (pathset_find(set, &one.path) != NULL)
+		if (pathset_find(set, &one.path) != nullptr)
 			one.role = PATHSET_PLANNED;
 		else if (one.role == PATHSET_PLANNED && one.is_next)
 			one.role = PATHSET_NEXT;

@@ -69,7 +69,7 @@ others_remove(const char *own)
 {
 	glob_t found;
 
-	if (glob(OTHER_PREFIX "*", GLOB_NOSORT, NULL, &found) != 0)
+	if (glob(OTHER_PREFIX "*", GLOB_NOSORT, nullptr, &found) != 0)
 		return;
 	for (size_t i = 0; i < found.gl_pathc; i++) {
 		struct promises_file file = { .id = 0 };
@@ -100,7 +100,7 @@ path_make(const char *run_dir)
 		if (r >= 0)
 			others_remove(path);
 	}
-	return r < 0 ? NULL : path;
+	return r < 0 ? nullptr : path;
 }
 
 /* Anybody can create a file in /dev/shm, and another daemon may just have removed this one. */
@@ -119,7 +119,8 @@ file_map(struct promises *promises)
 	r = posix_fallocate(promises->fd, 0, (off_t) bytes);
 	if (r != 0)
 		return -r;
-	map = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, promises->fd, 0);
+	map = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE,
+	    promises->fd, 0);
 	if (map == MAP_FAILED)
 		return -errno;
 	promises->file = map;
@@ -157,7 +158,7 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 		.id = clock_read_ns(CLOCK_REALTIME),
 	};
 	promises->has_found = holders_file_read(state_dir, &promises->found);
-	if (promises->path == NULL)
+	if (promises->path == nullptr)
 		return -ENOMEM;
 	promises->fd = open(promises->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	r = promises->fd < 0 ? -errno : file_map(promises);
@@ -195,7 +196,7 @@ file_fill(struct promises_file *file, const struct totem_promises *table)
 void
 promises_save(struct promises *promises)
 {
-	if (promises->saved_changes == promises->table.changes || promises->file == NULL)
+	if (promises->saved_changes == promises->table.changes || promises->file == nullptr)
 		return;
 	promises->saved_changes = promises->table.changes;
 	promises->file->since_ns = 0;
@@ -209,13 +210,13 @@ promises_save(struct promises *promises)
 void
 promises_close(struct promises *promises)
 {
-	if (promises->file != NULL) {
+	if (promises->file != nullptr) {
 		if (have_ended(promises->file))
 			(void) unlink(promises->path);
 		(void) munmap(promises->file, sizeof *promises->file);
 	}
-	if (promises->path != NULL && promises->fd >= 0)
+	if (promises->path != nullptr && promises->fd >= 0)
 		(void) close(promises->fd);
 	free(promises->path);
-	*promises = (struct promises) { .file = NULL };
+	*promises = (struct promises) { .file = nullptr };
 }

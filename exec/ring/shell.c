@@ -75,7 +75,7 @@ static void
 paused(struct shell *shell, uint64_t late_ns)
 {
 	shell_lists_paused(shell);
-	if (shell->engines != NULL)
+	if (shell->engines != nullptr)
 		engines_paused(shell->engines, late_ns);
 }
 
@@ -87,7 +87,7 @@ deliver(struct shell *shell, struct totem_output *output)
 	shell_record_deliver(&shell->tally, output);
 	if (output->origin == shell->config.totem.node_id && latency_is_due(latency, output->seq))
 		latency_delivered(latency, output->seq, shell_now_ns());
-	if (shell->engines != NULL)
+	if (shell->engines != nullptr)
 		engines_deliver(shell->engines, output);
 }
 
@@ -107,7 +107,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		frame_send(shell, output);
 		break;
 	case TOTEM_SEND_SOURCE:
-		if (shell->source != NULL)
+		if (shell->source != nullptr)
 			net_reply(links_net(shell->links, shell->source_link), shell->source,
 			    output->data, output->len);
 		break;
@@ -134,7 +134,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		shell_alerts_configuration(shell, &output->config);
 		told = shell_log_configuration(shell, &output->config);
 		shell_rules_log(shell);
-		if (shell->engines == NULL)
+		if (shell->engines == nullptr)
 			break;
 		engines_quiet(shell->engines, !told);
 		engines_configuration(shell->engines, &output->config);
@@ -160,12 +160,12 @@ shell_drain(struct shell *shell)
 	shell->draining = true;
 	shell->undrained = 0;
 	promises_save(shell->config.promises);
-	if (shell->engines != NULL)
+	if (shell->engines != nullptr)
 		engines_batch(shell->engines, true);
 	for (;;) {
 		while (totem_output(shell->totem, &output))
 			carry_out(shell, &output);
-		if (shell->engines != NULL)
+		if (shell->engines != nullptr)
 			engines_batch(shell->engines, false);
 		flush(shell);
 		if (shell->refused_count == 0)
@@ -185,7 +185,7 @@ arm(struct shell *shell)
 	uint64_t deadline_ns = totem_deadline(shell->totem);
 	struct itimerspec when = { .it_value = { 0, 0 } };
 
-	if (shell->engines != NULL && engines_deadline(shell->engines) < deadline_ns)
+	if (shell->engines != nullptr && engines_deadline(shell->engines) < deadline_ns)
 		deadline_ns = engines_deadline(shell->engines);
 	if (shell->links_due_ns < deadline_ns)
 		deadline_ns = shell->links_due_ns;
@@ -196,7 +196,7 @@ arm(struct shell *shell)
 	shell->armed_ns = deadline_ns;
 	shell->timer_calls++;
 	when.it_value = steady_wait(shell_now_ns(), deadline_ns);
-	(void) timerfd_settime(shell->timer_fd, 0, &when, NULL);
+	(void) timerfd_settime(shell->timer_fd, 0, &when, nullptr);
 }
 
 void
@@ -216,7 +216,7 @@ run(struct shell *shell)
 	shell_drain(shell);
 	for (int i = 0; i < EXPIRE_ROUNDS_MAX; i++) {
 		uint64_t now_ns = shell_now_ns();
-		bool input = shell->engines != NULL && engines_turn(shell->engines, now_ns);
+		bool input = shell->engines != nullptr && engines_turn(shell->engines, now_ns);
 
 		if (totem_deadline(shell->totem) <= now_ns) {
 			if (input)
@@ -240,7 +240,7 @@ run(struct shell *shell)
 		shell->has_moved = false;
 		shell->config.moved(shell->config.host);
 	}
-	if (shell->words_old || (shell->keys.own != NULL
+	if (shell->words_old || (shell->keys.own != nullptr
 	    && shell->words_session != crypto_session_number(shell->keys.own)))
 		shell_words_leave(shell);
 	if (shell->sweeps)
@@ -251,7 +251,7 @@ run(struct shell *shell)
 		recorder_clock(end_ns);
 		shell_lists_turn(shell);
 		shell_nodes_settle(shell);
-		if (shell->engines != NULL && engines_trim_due(shell->engines))
+		if (shell->engines != nullptr && engines_trim_due(shell->engines))
 			process_memory_trim();
 	}
 	if (end_ns >= shell->health_ns) {
@@ -259,7 +259,8 @@ run(struct shell *shell)
 		shell_alerts_turn(shell, end_ns);
 	}
 	arm(shell);
-	shell_record_turn(shell, end_ns, shell->engines == NULL || engines_active(shell->engines));
+	shell_record_turn(shell, end_ns,
+	    shell->engines == nullptr || engines_active(shell->engines));
 }
 
 static void
@@ -277,7 +278,7 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	shell->source = source;
 	shell->source_link = socket->link;
 	if (may_be_probe && shell_probes_take(shell, data, len)) {
-		shell->source = NULL;
+		shell->source = nullptr;
 		return;
 	}
 	drop = totem_datagram(shell->totem, now_ns, data, len, &sender);
@@ -289,14 +290,14 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
 		shell_drain(shell);
 	shell_log_heard(shell, drop);
-	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != NULL
+	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != nullptr
 	    && totem_version_differs(data, len))
 		shell->config.stranger(shell->config.host, data, len);
 	if (drop == TOTEM_DROP_MAGIC || drop == TOTEM_DROP_SHORT)
 		shell_sealing_unreadable(shell, source, data, len);
 	if (drop == TOTEM_DROP_UNKNOWN_NODE)
 		shell_lists_unlisted(shell, sender);
-	shell->source = NULL;
+	shell->source = nullptr;
 }
 
 /* Must the network be asked again before the daemon sleeps?  While it pauses for clients, the next
@@ -322,10 +323,10 @@ links_receive(struct shell *shell, uint8_t ready)
 
 	for (uint32_t link = 0; left != 0; link++, left >>= 1) {
 		struct shell_socket *socket = &shell->socket[link];
-		struct net *net = (left & 1) != 0 ? links_net(shell->links, link) : NULL;
+		struct net *net = (left & 1) != 0 ? links_net(shell->links, link) : nullptr;
 		uint64_t before = stats->data_rx;
 
-		if (net != NULL)
+		if (net != nullptr)
 			got += net_receive(net, RECEIVE_BUDGET, on_datagram, on_refused, socket);
 		if (stats->data_rx != before) {
 			socket->busy_until_ns = shell->tally.now_ns + BUSY_NS;
@@ -347,12 +348,13 @@ turn(struct shell *shell, struct net *net, uint8_t ready)
 		size_t got = links_receive(shell, ready);
 
 		shell_drain(shell);
-		if (shell->engines != NULL)
+		if (shell->engines != nullptr)
 			engines_look(shell->engines, shell_now_ns());
 		shell_drain(shell);
 		totem_settle(shell->totem, shell_now_ns());
 		shell_drain(shell);
-		if (net == NULL || !must_look_again(shell, net, got, i + 1 == RECEIVE_ROUNDS_MAX))
+		if (net == nullptr
+		    || !must_look_again(shell, net, got, i + 1 == RECEIVE_ROUNDS_MAX))
 			break;
 	}
 	shell->streams = false;
@@ -361,12 +363,11 @@ turn(struct shell *shell, struct net *net, uint8_t ready)
 }
 
 static int32_t
-on_readable(int32_t fd, int32_t revents, void *argument)
+on_readable(int32_t fd, int32_t, void *argument)
 {
 	const struct shell_socket *socket = argument;
 	struct net *net = links_net(socket->shell->links, socket->link);
 
-	(void) revents;
 	net_ready(net, fd);
 	turn(socket->shell, net, (uint8_t) (1u << socket->link));
 	shell_pause(socket->shell);
@@ -386,16 +387,15 @@ standby_receive(struct shell *shell, int fd)
 		shell->source_standby = one;
 		(void) links_standby_receive(shell->links, i, one->link, RECEIVE_BUDGET,
 		    on_datagram, on_refused, &shell->socket[one->link]);
-		shell->source_standby = NULL;
+		shell->source_standby = nullptr;
 	}
 }
 
 static int32_t
-on_standby_readable(int32_t fd, int32_t revents, void *shell)
+on_standby_readable(int32_t fd, int32_t, void *shell)
 {
-	(void) revents;
 	standby_receive(shell, fd);
-	turn(shell, NULL, 0);
+	turn(shell, nullptr, 0);
 	return 0;
 }
 
@@ -410,15 +410,15 @@ void
 shell_turn_alone(struct shell *shell, int wait_ms)
 {
 	struct pollfd look[NET_LINKS_MAX * NET_FDS_MAX];
-	struct net *lowest = NULL;
+	struct net *lowest = nullptr;
 	size_t count = 0;
 
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		struct net *net = links_net(shell->links, link);
 		int fds[NET_FDS_MAX];
-		size_t fd_count = net == NULL ? 0 : net_fds(net, fds);
+		size_t fd_count = net == nullptr ? 0 : net_fds(net, fds);
 
-		lowest = lowest != NULL ? lowest : net;
+		lowest = lowest != nullptr ? lowest : net;
 		for (size_t i = 0; i < fd_count; i++) {
 			look[count++] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
 			net_ready(net, fds[i]);
@@ -430,12 +430,11 @@ shell_turn_alone(struct shell *shell, int wait_ms)
 }
 
 static int32_t
-on_timer(int32_t fd, int32_t revents, void *argument)
+on_timer(int32_t fd, int32_t, void *argument)
 {
 	struct shell *shell = argument;
 	uint64_t count;
 
-	(void) revents;
 	shell->wakes++;
 	shell->timer_calls++;
 	if (read(fd, &count, sizeof count) < 0)
@@ -486,7 +485,7 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	struct shell *shell = calloc(1, sizeof *shell);
 	int r;
 
-	if (shell == NULL)
+	if (shell == nullptr)
 		return -ENOMEM;
 	shell->config = *config;
 	shell->keys = shell_net_config(shell)->keys;
@@ -511,8 +510,8 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	if (r == 0)
 		r = descriptors_add(shell);
 	/* The caller's lists, which end with this call, have been copied. */
-	shell->config.plan = NULL;
-	shell->config.totem.peers = NULL;
+	shell->config.plan = nullptr;
+	shell->config.totem.peers = nullptr;
 	if (r < 0) {
 		(void) shell_free(shell);
 		return r;
@@ -524,8 +523,8 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 struct shell *
 shell_free(struct shell *shell)
 {
-	if (shell == NULL)
-		return NULL;
+	if (shell == nullptr)
+		return nullptr;
 	if (shell->alone_timer != 0)
 		(void) qb_loop_timer_del(shell->config.loop, shell->alone_timer);
 	shell_storage_end(shell);
@@ -538,7 +537,7 @@ shell_free(struct shell *shell)
 	shell_links_close(shell);
 	shell_nodes_end(shell);
 	free(shell);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -589,6 +588,6 @@ shell_timing_change(struct shell *shell, const struct totem_timing *timing,
 	shell->config.totem.timing = *timing;
 	shell->config.late_warning_ns = timing->token_ns * 8 / 10;
 	shell->watch.late_ns = timing->token_ns / 100 * token_warning_percent;
-	(void) totem_reconfigure(shell->totem, shell_now_ns(), timing, NULL, 0);
+	(void) totem_reconfigure(shell->totem, shell_now_ns(), timing, nullptr, 0);
 	shell_history_reloaded(shell);
 }

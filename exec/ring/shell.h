@@ -6,7 +6,6 @@
  */
 #ifndef CORE_SHELL_H
 #define CORE_SHELL_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <qb/qbloop.h>

@@ -26,7 +26,7 @@ peer_find(struct shell_alerts *alerts, uint32_t node_id)
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
 		if (alerts->peer[i].node_id == node_id)
 			return &alerts->peer[i];
-	return NULL;
+	return nullptr;
 }
 
 /* If the table is full, this reuses the entry of a former member.  One exists, because the local
@@ -36,10 +36,10 @@ peer_add(struct shell_alerts *alerts, uint32_t node_id)
 {
 	struct alert_peer *peer = peer_find(alerts, 0);
 
-	for (size_t i = 0; peer == NULL && i < TOTEM_NODES_MAX; i++)
+	for (size_t i = 0; peer == nullptr && i < TOTEM_NODES_MAX; i++)
 		if (!alerts->peer[i].is_member)
 			peer = &alerts->peer[i];
-	cs_assert(peer != NULL);
+	cs_assert(peer != nullptr);
 	*peer = (struct alert_peer) { .node_id = node_id };
 	return peer;
 }
@@ -49,7 +49,7 @@ alerts_link_failed(struct shell *shell, uint32_t node_id, uint32_t link)
 {
 	struct alert_peer *peer = peer_find(&shell->tally.alerts, node_id);
 
-	if (peer != NULL)
+	if (peer != nullptr)
 		peer->reported |= (uint8_t) (1u << link);
 }
 
@@ -62,9 +62,9 @@ alerts_links_configuration(struct shell *shell, const struct totem_configuration
 		const enum totem_cause how = config->left[i].how;
 		struct alert_peer *peer = peer_find(alerts, config->left[i].node_id);
 
-		if (peer != NULL && how == TOTEM_CAUSE_LEFT)
+		if (peer != nullptr && how == TOTEM_CAUSE_LEFT)
 			*peer = (struct alert_peer) { .node_id = 0 };
-		else if (peer != NULL)
+		else if (peer != nullptr)
 			peer->has_failed = how == TOTEM_CAUSE_SILENT
 			    || how == TOTEM_CAUSE_PORT_CLOSED;
 	}
@@ -73,7 +73,7 @@ alerts_links_configuration(struct shell *shell, const struct totem_configuration
 	for (size_t i = 0; i < config->member_count; i++) {
 		const uint32_t node_id = config->members[i].node_id;
 
-		if (node_id != shell->config.totem.node_id && peer_find(alerts, node_id) == NULL)
+		if (node_id != shell->config.totem.node_id && peer_find(alerts, node_id) == nullptr)
 			peer_add(alerts, node_id)->is_member = true;
 	}
 }
@@ -244,7 +244,7 @@ mtu_say(struct shell *shell, uint64_t now_ns)
 static bool
 is_removed(struct shell *shell, uint32_t node_id)
 {
-	return !shell->config.totem.learn_peers && shell_lists_find(shell, node_id) == NULL;
+	return !shell->config.totem.learn_peers && shell_lists_find(shell, node_id) == nullptr;
 }
 
 void
@@ -261,7 +261,7 @@ alerts_links_turn(struct shell *shell, uint64_t now_ns, uint64_t late_ns)
 	if (late_ns > silence_limit_ns(shell) / 4)
 		alerts->awake_ns = now_ns;
 	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++)
-		if (links_net(shell->links, link) != NULL)
+		if (links_net(shell->links, link) != nullptr)
 			open |= (uint8_t) (1u << link);
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
 		struct alert_peer *peer = &alerts->peer[i];

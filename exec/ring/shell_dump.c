@@ -52,7 +52,7 @@ dump_net(struct shell *shell)
 	    " errors %" PRIu64 ", from unknown addresses %" PRIu64 ", port-closed reports %" PRIu64
 	    ", receive buffer %" PRIu32 " bytes", s->tx_dropped, s->tx_errors, s->rx_unknown_source,
 	    s->refused, s->rcvbuf_bytes);
-	if (shell->keys.own != NULL)
+	if (shell->keys.own != nullptr)
 		shell_log(shell, "NET", LOG_NOTICE, "not opened: in clear %" PRIu64 ", other key %"
 		    PRIu64 ", other cipher %" PRIu64 ", forged or damaged %" PRIu64 ", replayed %"
 		    PRIu64 ", of unproven sessions %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],
@@ -66,10 +66,10 @@ dump_links(struct shell *shell)
 {
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		const struct net *net = links_net(shell->links, link);
-		const struct net_stats *s = net == NULL ? NULL : net_stats(net);
+		const struct net_stats *s = net == nullptr ? nullptr : net_stats(net);
 		char address[INET6_ADDRSTRLEN];
 
-		if (s != NULL)
+		if (s != nullptr)
 			shell_log(shell, "NET", LOG_NOTICE, "link %" PRIu32 " at %s: sent %" PRIu64
 			    ", received %" PRIu64 ", not sent %" PRIu64, link,
 			    net_address_text(net_local(net), address, sizeof address),
@@ -86,7 +86,7 @@ dump_calls(struct shell *shell)
 	const struct net_stats *net = links_stats(shell->links);
 	uint64_t clients = 0, wakes = 0, network = net->tx_calls + net->rx_calls;
 
-	if (shell->engines != NULL)
+	if (shell->engines != nullptr)
 		engines_calls(shell->engines, &clients, &wakes);
 	wakes += shell->wakes;
 	shell_log(shell, "MAIN", LOG_NOTICE, "system calls %" PRIu64 ": network %" PRIu64 ", timer"
@@ -102,6 +102,6 @@ shell_dump(struct shell *shell)
 	dump_net(shell);
 	dump_links(shell);
 	dump_calls(shell);
-	if (shell->engines != NULL)
+	if (shell->engines != nullptr)
 		engines_dump(shell->engines);
 }

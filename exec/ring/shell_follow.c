@@ -19,7 +19,8 @@ shell_follow_source(const struct shell *shell)
 	const struct net *net = links_net(shell->links, shell->source_link);
 	struct net_path path = { .remote = *shell->source };
 
-	path.local = shell->source_standby != NULL ? shell->source_standby->local : *net_local(net);
+	path.local = shell->source_standby != nullptr
+	    ? shell->source_standby->local : *net_local(net);
 	return path;
 }
 
@@ -30,7 +31,7 @@ source_learn(struct shell *shell, uint32_t sender)
 	struct net_address known = { .len = 0 };
 
 	(void) links_peer_address_on(shell->links, shell->source_link, sender, &known);
-	if (net_address_equal(&known, shell->source) || shell->source_standby != NULL)
+	if (net_address_equal(&known, shell->source) || shell->source_standby != nullptr)
 		return;
 	if (is_unicast(shell) && known.len == shell->source->len)
 		shell_lists_elsewhere(shell, sender, &known);
@@ -50,11 +51,11 @@ path_learn(struct shell *shell, struct shell_listed *node, const struct net_path
 	const bool is_moving = now_ns < shell->moving_until_ns;
 	struct pathset *set = shell_nodes_paths(node, link);
 
-	if (set == NULL || !shell_locals_have(shell->local[link], &path->local))
+	if (set == nullptr || !shell_locals_have(shell->local[link], &path->local))
 		return;
 	if (pathset_is_planned(set)) {
 		const struct pathset_entry *used = &set->entry[set->used];
-		const bool is_copy = shell->source_standby != NULL
+		const bool is_copy = shell->source_standby != nullptr
 		    || (used->heard_ns != 0 && now_ns < used->heard_ns + COPY_NS);
 
 		if (!is_moving && !is_copy)
@@ -81,9 +82,9 @@ path_hear(struct shell *shell, const struct shell_listed *node, const struct net
 
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		struct pathset *set = node->paths[link];
-		struct pathset_entry *entry = set == NULL ? NULL : pathset_find(set, path);
+		struct pathset_entry *entry = set == nullptr ? nullptr : pathset_find(set, path);
 
-		if (entry == NULL)
+		if (entry == nullptr)
 			continue;
 		is_known = true;
 		if (pathset_hear(set, entry, node->member, now_ns))
@@ -97,11 +98,11 @@ shell_follow_heard(struct shell *shell, uint32_t sender, uint64_t now_ns)
 {
 	struct shell_listed *node = shell_lists_find(shell, sender);
 	const struct net_path path = shell_follow_source(shell);
-	const bool is_known = node != NULL && path_hear(shell, node, &path, now_ns);
+	const bool is_known = node != nullptr && path_hear(shell, node, &path, now_ns);
 
-	if (node != NULL)
+	if (node != nullptr)
 		node->heard_ns = now_ns;
-	if (node == NULL || !is_unicast(shell))
+	if (node == nullptr || !is_unicast(shell))
 		source_learn(shell, sender);
 	else if (!is_known)
 		path_learn(shell, node, &path, now_ns);
@@ -114,7 +115,7 @@ copies_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 	struct pathset *set = node->paths[link];
 	bool is_reached;
 
-	if (set == NULL || set->count < 2)
+	if (set == nullptr || set->count < 2)
 		return;
 	is_reached = totem_path(shell->totem, node->node_id, link).state == TOTEM_PATH_UP;
 	if (!pathset_copies(set, node->member, is_reached, shell_now_ns()))
@@ -138,9 +139,9 @@ shell_follow_seek(struct shell *shell, const struct links_frame *frame)
 	for (size_t i = 0; i < count; i++) {
 		const struct shell_listed *node = frame->to_count > 0
 		    ? shell_lists_find(shell, frame->to[i]) : &shell->listed[i];
-		const uint8_t links = frame->routes != NULL ? frame->routes[i] : frame->links;
+		const uint8_t links = frame->routes != nullptr ? frame->routes[i] : frame->links;
 
-		if (node == NULL || links_ignores(shell->links, node->node_id))
+		if (node == nullptr || links_ignores(shell->links, node->node_id))
 			continue;
 		for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
 			if ((links >> link & 1) != 0)
@@ -156,15 +157,15 @@ shell_follow_is_source(void *argument, uint32_t node_id)
 	struct shell *shell = argument;
 	const struct shell_listed *node = shell_lists_find(shell, node_id);
 	const uint32_t link = shell->source_link;
-	const struct pathset *set = node == NULL || node->member ? NULL : node->paths[link];
+	const struct pathset *set = node == nullptr || node->member ? nullptr : node->paths[link];
 	struct net_address known;
 
-	for (size_t i = 0; set != NULL && i < set->count; i++)
+	for (size_t i = 0; set != nullptr && i < set->count; i++)
 		if (net_address_equal(&set->entry[i].path.remote, shell->source))
 			return true;
 	if (links_peer_address_on(shell->links, link, node_id, &known))
 		return net_address_same_host(&known, shell->source);
-	return node != NULL && (node->links >> link & 1) != 0 && is_unicast(shell);
+	return node != nullptr && (node->links >> link & 1) != 0 && is_unicast(shell);
 }
 
 bool
@@ -175,6 +176,6 @@ shell_follow_doubts(struct shell *shell, uint32_t node_id, uint32_t link)
 
 	if (now_ns < shell->moving_until_ns)
 		return true;
-	return node != NULL && node->paths[link] != NULL
+	return node != nullptr && node->paths[link] != nullptr
 	    && pathset_doubts_refusal(node->paths[link], node->member, now_ns);
 }

@@ -30,7 +30,7 @@ heard_of(struct shell_history *h, uint32_t node_id)
 {
 	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
 
-	return heard->node_id == node_id ? heard : NULL;
+	return heard->node_id == node_id ? heard : nullptr;
 }
 
 static void
@@ -76,9 +76,9 @@ names_record(struct shell *shell)
 		const uint32_t node_id = listed_id(shell, i);
 		const char *name = shell_node_name(shell, node_id);
 
-		if (name != NULL)
+		if (name != nullptr)
 			record_text(&recorder_history, SITE_NODE_NAME, shell_now_ns(), node_id,
-			    (const uint64_t [CS_RECORD_VALUES]) { 0 }, name, strlen(name));
+			    (const uint64_t [CS_RECORD_VALUES]) {}, name, strlen(name));
 	}
 	h->named = recorder_history.next;
 }
@@ -92,7 +92,7 @@ shell_history_reloaded(struct shell *shell)
 	for (size_t i = 0; i <= shell->listed_count; i++) {
 		const char *name = shell_node_name(shell, listed_id(shell, i));
 
-		hash = hash * 31 + (name == NULL ? 0 : totem_cluster_hash(name));
+		hash = hash * 31 + (name == nullptr ? 0 : totem_cluster_hash(name));
 	}
 	h->named = hash == h->names_hash ? h->named : 0;
 	h->names_hash = hash;
@@ -239,15 +239,15 @@ shell_history_stall(struct shell_history *h, uint64_t now_ns)
 void
 shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
 {
-	struct shell_heard *heard = h->bypassed == 0 ? NULL : heard_of(h, h->bypassed);
+	struct shell_heard *heard = h->bypassed == 0 ? nullptr : heard_of(h, h->bypassed);
 
-	if (heard != NULL && now_ns > h->bypass_ns + h->stall_ns
+	if (heard != nullptr && now_ns > h->bypass_ns + h->stall_ns
 	    && (!h->flows || is_news(&h->bypasses, now_ns - h->bypass_ns, now_ns))) {
 		shell_history_silence(h, heard, now_ns);
 		note(SITE_BYPASSED, h->bypassed, now_ns - h->bypass_ns, h->bypass_silent_ns);
 	}
 	/* The tokens until now have come through that node. */
-	if (node_id != 0 && heard_of(h, node_id) != NULL)
+	if (node_id != 0 && heard_of(h, node_id) != nullptr)
 		(void) alive_update(h, heard_of(h, node_id));
 	h->bypassed = node_id;
 	h->bypass_ns = now_ns < h->token_ns + h->stall_ns ? h->token_ns : now_ns;
@@ -312,7 +312,7 @@ shell_history_path(struct shell *shell, const struct totem_output *output)
 {
 	struct shell_heard *heard = heard_of(&shell->tally.history, output->node);
 
-	if (heard != NULL && output->notice == TOTEM_NOTICE_PATH_DOWN)
+	if (heard != nullptr && output->notice == TOTEM_NOTICE_PATH_DOWN)
 		heard->down |= (uint8_t) (1u << output->link);
 }
 

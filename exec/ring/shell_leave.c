@@ -33,24 +33,24 @@ shell_words_leave(struct shell *shell)
 	struct last_words_message *message;
 	size_t len;
 
-	if (shell->config.words == NULL || shell->words_silent)
+	if (shell->config.words == nullptr || shell->words_silent)
 		return;
 	len = totem_last_words(shell->totem, frame);
-	if (len > 0 && shell->keys.own != NULL)
+	if (len > 0 && shell->keys.own != nullptr)
 		len = crypto_seal_words(shell->keys.own, frame, len, sealed);
 	cs_assert(len <= LAST_WORDS_BYTES_MAX);
 	message = last_words_draft(shell->config.words);
-	memcpy(message->frame, shell->keys.own != NULL ? sealed : frame, len);
+	memcpy(message->frame, shell->keys.own != nullptr ? sealed : frame, len);
 	message->len = len;
 	for (uint32_t i = 0; len > 0 && i < NET_LINKS_MAX; i++) {
 		const struct net *net = links_net(shell->links, i);
 
 		message->dscp[i] = shell->config.link[i].net.dscp;
-		if (net != NULL)
+		if (net != nullptr)
 			receivers_fill(shell, net, &message->link[i]);
 	}
 	last_words_leave(shell->config.words);
-	if (shell->keys.own != NULL)
+	if (shell->keys.own != nullptr)
 		shell->words_session = crypto_session_number(shell->keys.own);
 	shell->words_old = false;
 }
@@ -62,7 +62,7 @@ farewell(struct shell *shell)
 {
 	uint64_t until_ns = shell_now_ns() + FAREWELL_NS;
 
-	if (shell->engines == NULL || !engines_leave(shell->engines))
+	if (shell->engines == nullptr || !engines_leave(shell->engines))
 		return;
 	shell_turn_alone(shell, 0);
 	while (!engines_have_left(shell->engines) && shell_now_ns() < until_ns)
@@ -91,6 +91,6 @@ shell_leave(struct shell *shell)
 	totem_leave(shell->totem, shell_now_ns());
 	shell_drain(shell);
 	shell->words_silent = true;
-	if (shell->config.words != NULL)
+	if (shell->config.words != nullptr)
 		last_words_silence(shell->config.words);
 }

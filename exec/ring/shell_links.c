@@ -18,7 +18,7 @@
 #define HEARD_NS		(10 * SEC_NS)	/* each member sends more often */
 #define HEARD_RELAYED_NS	(2 * SEC_NS)	/* and answers the probes of a relay */
 
-_Static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
+static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
 
 static uint32_t
 headers_bytes(const struct net *net)
@@ -46,7 +46,7 @@ links_describe(const struct shell *shell)
 		const struct net *net = links_net(shell->links, i);
 		uint32_t headers, mtu = link->mtu != 0 ? link->mtu : TOTEM_MTU_USUAL;
 
-		if (net == NULL)
+		if (net == nullptr)
 			continue;
 		headers = headers_bytes(net);
 		links.link[i] = (struct totem_link) {
@@ -69,7 +69,7 @@ config_complete(struct shell *shell, uint32_t link)
 	config.strange = shell_sealing_strange;
 	config.notice = shell_port_notice;
 	config.strange_host = config.notice_host = shell;
-	if (config.verbs == NULL)
+	if (config.verbs == nullptr)
 		config.frame_bytes_max = shell->config.totem.frame_bytes_max + NET_SEAL_BYTES;
 	config.fragment_bytes_max = shell->fixed_size ? config.frame_bytes_max
 	    : TOTEM_FRAME_BYTES_MIN + NET_SEAL_BYTES;
@@ -81,7 +81,7 @@ link_unpoll(struct shell *shell, uint32_t link)
 {
 	const struct net *net = links_net(shell->links, link);
 	int fds[NET_FDS_MAX];
-	size_t count = net == NULL ? 0 : net_fds(net, fds);
+	size_t count = net == nullptr ? 0 : net_fds(net, fds);
 
 	for (size_t i = 0; i < count; i++)
 		(void) qb_loop_poll_del(shell->config.loop, fds[i]);
@@ -92,7 +92,7 @@ link_poll(struct shell *shell, uint32_t link)
 {
 	const struct net *net = links_net(shell->links, link);
 	int fds[NET_FDS_MAX], r = 0;
-	size_t count = net == NULL ? 0 : net_fds(net, fds);
+	size_t count = net == nullptr ? 0 : net_fds(net, fds);
 
 	for (size_t i = 0; r == 0 && i < count; i++)
 		r = shell_poll(&shell->socket[link], fds[i]);
@@ -123,7 +123,7 @@ local_of(const struct shell *shell, uint32_t link)
 {
 	const struct net *net = links_net(shell->links, link);
 
-	return net != NULL ? *net_local(net) : (struct net_address) { .len = 0 };
+	return net != nullptr ? *net_local(net) : (struct net_address) { .len = 0 };
 }
 
 /* `before` is the address that the link had.  An error that repeats is logged once. */
@@ -187,7 +187,7 @@ shell_links_apply(struct shell *shell)
 		socket->changed = false;
 		link_say(shell, i, &before, link_apply(shell, i));
 		shell->has_moved |= shell->socket[i].error == 0;
-		if (before.len != 0 && links_net(shell->links, i) == NULL)
+		if (before.len != 0 && links_net(shell->links, i) == nullptr)
 			record_event(&recorder_history, SITE_LINK_CLOSED, shell_now_ns(), 0, i);
 	}
 	shell_standby_apply(shell);
@@ -204,7 +204,7 @@ shell_links_open(struct shell *shell)
 	bool open = false;
 	int error = 0;
 
-	shell->fixed_size = shell_net_config(shell)->verbs != NULL;
+	shell->fixed_size = shell_net_config(shell)->verbs != nullptr;
 	shell->links_due_ns = UINT64_MAX;
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
 		int r;
@@ -212,7 +212,7 @@ shell_links_open(struct shell *shell)
 		shell->socket[i] = (struct shell_socket) { .shell = shell, .link = i };
 		shell->socket_of[i] = &shell->socket[i];
 		r = link_apply(shell, i);
-		open |= links_net(shell->links, i) != NULL;
+		open |= links_net(shell->links, i) != nullptr;
 		if (r == 0)
 			continue;
 		/* The first turn tries again, and logs the error. */
@@ -279,7 +279,7 @@ lasting_choose(const struct shell *shell, uint32_t node_id, uint8_t working)
 			const struct totem_path path = totem_path(shell->totem, node_id, link);
 			const bool is_blocked = path.answers && path.mtu == 0;
 
-			if (is_blocked || (set != NULL && pathset_is_old(set)))
+			if (is_blocked || (set != nullptr && pathset_is_old(set)))
 				lasting &= (uint8_t) ~(1u << link);
 		}
 	}
@@ -313,7 +313,8 @@ shell_links_from(const struct shell *shell, uint32_t node_id)
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		const struct totem_path path = totem_path(shell->totem, node_id, link);
 		const struct net *net = links_net(shell->links, link);
-		const uint64_t heard_ns = net == NULL ? 0 : net_peer_counts(net, node_id).heard_ns;
+		const uint64_t heard_ns = net == nullptr
+		    ? 0 : net_peer_counts(net, node_id).heard_ns;
 		/* Frames from behind NAT may never count for their sender. */
 		const bool can_tell = heard_ns != 0 || is_relayed;
 		const bool is_silent = member_count > 2 && can_tell

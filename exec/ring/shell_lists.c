@@ -31,20 +31,20 @@ shell_lists_find(struct shell *shell, uint32_t node_id)
 	for (size_t i = 0; i < shell->listed_count; i++)
 		if (shell->listed[i].node_id == node_id)
 			return &shell->listed[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Nodes that stay in the list keep their state. */
 void
 shell_lists_set(struct shell *shell, const struct shell_node *nodes, size_t count)
 {
-	struct shell_listed next[TOTEM_NODES_MAX] = { { 0 } };
+	struct shell_listed next[TOTEM_NODES_MAX] = { {} };
 
 	cs_assert(count <= TOTEM_NODES_MAX);
 	for (size_t i = 0; i < count; i++) {
 		const struct shell_listed *old = shell_lists_find(shell, nodes[i].node_id);
 
-		if (old != NULL)
+		if (old != nullptr)
 			next[i] = *old;
 		next[i].node_id = nodes[i].node_id;
 		next[i].links = nodes[i].links;
@@ -168,9 +168,9 @@ node_add(const struct shell *shell, struct text *nodes, uint32_t node_id)
 	struct net_address address;
 	size_t count = 0;
 
-	if (strstr(nodes->str, OTHERS) != NULL)
+	if (strstr(nodes->str, OTHERS) != nullptr)
 		return;
-	text_add(&one, name == NULL ? "%s %" PRIu32 : "%s %" PRIu32 " (%.64s)",
+	text_add(&one, name == nullptr ? "%s %" PRIu32 : "%s %" PRIu32 " (%.64s)",
 	    nodes->len > 0 ? "," : "", node_id, name);
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
 		if (links_peer_address_on(shell->links, link, node_id, &address))

@@ -80,10 +80,11 @@ say_arrivals(struct shell *shell, const struct totem_configuration *config, bool
 		const struct totem_member *one = &config->members[i];
 		const char *name = shell_node_name(shell, one->node_id);
 
-		if (contains(shell->moved, shell->moved_count, one) || (name == NULL && !returned)
+		if (contains(shell->moved, shell->moved_count, one)
+		    || (name == nullptr && !returned)
 		    || contains(shell->previous, shell->previous_count, one) != returned)
 			continue;
-		text_add(&line, name == NULL ? "%s %" PRIu32 : "%s %" PRIu32 " (%s)",
+		text_add(&line, name == nullptr ? "%s %" PRIu32 : "%s %" PRIu32 " (%s)",
 		    line.len == 0 ? head : "", one->node_id, name);
 	}
 	if (line.len > 0)
@@ -242,7 +243,7 @@ notice_key(const struct shell *shell, const struct totem_output *output)
 		node = 0;
 	/* Such a frame has no node id that could be believed. */
 	if ((kind == TOTEM_NOTICE_VERSION || kind == TOTEM_NOTICE_REFUSED_VERSION)
-	    && shell->source != NULL)
+	    && shell->source != nullptr)
 		source = net_address_hash(shell->source);
 	return hash_add(hash_add(hash_add(HASH_START, kind), node), source);
 }
@@ -258,7 +259,7 @@ stranger_find(struct shell *shell)
 		if (stranger->count > 0 && net_address_equal(&stranger->source, shell->source))
 			return stranger;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Another version of the protocol may compute the checksum differently, so the checksum of such a
@@ -271,11 +272,11 @@ stranger_believed(struct shell *shell, uint64_t version)
 	uint32_t enough = version == VERSION_SEALED ? 2 : SHELL_STRANGER_COUNT;
 	struct shell_stranger *stranger;
 
-	if (shell->source == NULL)
+	if (shell->source == nullptr)
 		return false;
 	shell->stranger_seen = true;
 	stranger = stranger_find(shell);
-	if (stranger == NULL) {
+	if (stranger == nullptr) {
 		stranger = &shell->strangers[shell->stranger_next++ % SHELL_STRANGERS_MAX];
 		*stranger = (struct shell_stranger) { .source = *shell->source };
 	}
@@ -294,9 +295,9 @@ shell_log_heard(struct shell *shell, enum totem_drop drop)
 	/* This runs for each datagram, and there has hardly ever been another version. */
 	if (shell->stranger_next == 0)
 		return;
-	stranger = damaged || shell->stranger_seen ? NULL : stranger_find(shell);
+	stranger = damaged || shell->stranger_seen ? nullptr : stranger_find(shell);
 	shell->stranger_seen = false;
-	if (stranger != NULL)
+	if (stranger != nullptr)
 		stranger->count = 0;
 }
 
@@ -326,7 +327,7 @@ known_address(const struct shell *shell, uint32_t node_id, char text[INET6_ADDRS
 	    && !links_peer_address_on(shell->links, shell->source_link, node_id, &address))
 		return false;
 	if (address.len == 0
-	    || (shell->source != NULL && net_address_equal(&address, shell->source)))
+	    || (shell->source != nullptr && net_address_equal(&address, shell->source)))
 		return false;
 	(void) net_address_text(&address, text, INET6_ADDRSTRLEN);
 	return true;
@@ -338,7 +339,7 @@ came_from(const struct shell *shell, uint32_t node_id)
 {
 	struct net_address address;
 
-	return shell->source != NULL
+	return shell->source != nullptr
 	    && links_peer_address_on(shell->links, shell->source_link, node_id, &address)
 	    && net_address_equal(&address, shell->source);
 }
@@ -537,7 +538,7 @@ shell_log_notice(struct shell *shell, const struct totem_output *output)
 	limiter = limiter_of(shell->notices, SHELL_NOTICES_MAX, notice_key(shell, output));
 	if (!limiter_due(limiter, shell_now_ns(), notice_pause_ns(output->notice)))
 		return;
-	if (shell->source != NULL)
+	if (shell->source != nullptr)
 		(void) net_address_text(shell->source, address, sizeof address);
 	notice_text(shell, output, address, &line);
 	if (output->notice == TOTEM_NOTICE_CONDEMNED || output->notice == TOTEM_NOTICE_TOKEN_LOST)

@@ -13,10 +13,10 @@
 const char *
 shell_node_name(const struct shell *shell, uint32_t node_id)
 {
-	const char *name = shell->config.name == NULL ? NULL
+	const char *name = shell->config.name == nullptr ? nullptr
 	    : shell->config.name(shell->config.host, node_id);
 
-	return name != NULL && name[0] != '\0' ? name : NULL;
+	return name != nullptr && name[0] != '\0' ? name : nullptr;
 }
 
 /* "node 2" becomes "node 2 (two)", and "node 2 (silent)" becomes "node 2 (two, silent)".  An id at
@@ -29,7 +29,7 @@ shell_text_named(const struct shell *shell, const char *text, size_t head,
 	struct text named = text_begin(line, SHELL_LINE_BYTES);
 	char *end;
 
-	for (const char *at = text; (at = strstr(at, "ode ")) != NULL && at < limit;) {
+	for (const char *at = text; (at = strstr(at, "ode ")) != nullptr && at < limit;) {
 		const char *name;
 		bool remark;
 
@@ -37,7 +37,7 @@ shell_text_named(const struct shell *shell, const char *text, size_t head,
 		if (!isdigit((unsigned char) *at))
 			continue;
 		name = shell_node_name(shell, (uint32_t) strtoul(at, &end, 10));
-		if (name == NULL || *end == ')')
+		if (name == nullptr || *end == ')')
 			continue;
 		remark = strncmp(end, " (", 2) == 0;
 		text_add(&named, "%.*s (%s%s", (int) (end - text), text, name, remark ? ", " : ")");

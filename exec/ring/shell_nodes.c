@@ -27,7 +27,7 @@ shell_nodes_sweep(struct shell *shell)
 		if (!totem_peer(shell->totem, ids[i]).is_known)
 			links_peer_remove(shell->links, ids[i]);
 		else if (!shell->config.totem.learn_peers
-		    && shell_lists_find(shell, ids[i]) == NULL)
+		    && shell_lists_find(shell, ids[i]) == nullptr)
 			shell->sweeps = true;
 	}
 }
@@ -51,7 +51,7 @@ shell_nodes_route(struct shell *shell, uint32_t node_id, uint32_t link, struct n
 struct pathset *
 shell_nodes_paths(struct shell_listed *node, uint32_t link)
 {
-	if (node->paths[link] == NULL)
+	if (node->paths[link] == nullptr)
 		node->paths[link] = calloc(1, sizeof *node->paths[link]);
 	return node->paths[link];
 }
@@ -63,7 +63,7 @@ paths_free(struct shell_listed *node, uint8_t links)
 		if ((links >> link & 1) == 0)
 			continue;
 		free(node->paths[link]);
-		node->paths[link] = NULL;
+		node->paths[link] = nullptr;
 	}
 }
 
@@ -104,10 +104,10 @@ paths_plan(struct shell *shell, const struct shell_plan *plan, size_t index, uin
 	struct net_address planned_before;
 	struct pathset *set;
 
-	if (count == 0 && node->paths[link] == NULL)
+	if (count == 0 && node->paths[link] == nullptr)
 		return 0;
 	set = shell_nodes_paths(node, link);
-	if (set == NULL)
+	if (set == nullptr)
 		return -ENOMEM;
 	planned_before = set->entry[0].path.remote;
 	if ((plan->node[index].moved >> link & 1) != 0) {
@@ -126,10 +126,10 @@ static void
 link_remove(struct shell *shell, struct shell_listed *node, uint32_t link, uint8_t remaining)
 {
 	const struct pathset *set = node->paths[link];
-	struct pathset *heir = node->member || remaining == 0 ? NULL
+	struct pathset *heir = node->member || remaining == 0 ? nullptr
 	    : shell_nodes_paths(node, (uint32_t) __builtin_ctz(remaining));
 
-	for (size_t i = 0; heir != NULL && i < set->count; i++)
+	for (size_t i = 0; heir != nullptr && i < set->count; i++)
 		(void) pathset_add(heir, &set->entry[i].path, PATHSET_OLD);
 	paths_free(node, (uint8_t) (1u << link));
 	(void) shell_nodes_route(shell, node->node_id, link, (struct net_path) { .local.len = 0 });
@@ -139,13 +139,13 @@ link_remove(struct shell *shell, struct shell_listed *node, uint32_t link, uint8
 static void
 removals_apply(struct shell *shell, const struct shell_plan *plan, struct shell_listed *node)
 {
-	const struct shell_node *next = NULL;
+	const struct shell_node *next = nullptr;
 	uint8_t before = 0, after = 0;
 
 	for (size_t i = 0; i < plan->node_count; i++)
 		if (plan->node[i].node_id == node->node_id)
 			next = &plan->node[i];
-	if (next == NULL) {
+	if (next == nullptr) {
 		paths_free(node, UINT8_MAX);
 		return;
 	}
@@ -156,7 +156,7 @@ removals_apply(struct shell *shell, const struct shell_plan *plan, struct shell_
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		const int removed = (before & ~after) | (node->links & ~next->links);
 
-		if ((removed >> link & 1) != 0 && node->paths[link] != NULL)
+		if ((removed >> link & 1) != 0 && node->paths[link] != nullptr)
 			link_remove(shell, node, link, after & next->links);
 	}
 }
@@ -169,7 +169,7 @@ is_reassigned(const struct shell *shell, const struct shell_listed *node, uint32
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		const struct pathset *set = shell->listed[i].paths[link];
 
-		if (&shell->listed[i] == node || set == NULL)
+		if (&shell->listed[i] == node || set == nullptr)
 			continue;
 		if (pathset_is_planned(set)
 		    && net_address_equal(&set->entry[0].path.remote, address))
@@ -183,7 +183,7 @@ paths_use(struct shell *shell, const struct shell_listed *node, uint32_t link)
 {
 	struct pathset *set = node->paths[link];
 
-	if (set == NULL)
+	if (set == nullptr)
 		return 0;
 	for (size_t i = set->count; i-- > 0;) {
 		const bool carries = node->member && i == set->used;
@@ -210,7 +210,7 @@ shell_nodes_set(struct shell *shell, const struct shell_plan *plan)
 		r = paths_plan(shell, plan, i / NET_LINKS_MAX, i % NET_LINKS_MAX);
 	for (size_t i = 0; r == 0 && i < count; i++)
 		r = paths_use(shell, &shell->listed[i / NET_LINKS_MAX], i % NET_LINKS_MAX);
-	if (shell->totem != NULL)
+	if (shell->totem != nullptr)
 		shell_links_soon(shell);
 	return r;
 }
@@ -243,7 +243,7 @@ is_settled(const struct shell *shell, uint32_t link)
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		const struct pathset *set = shell->listed[i].paths[link];
 
-		if (set != NULL && !pathset_is_settled(set, now_ns))
+		if (set != nullptr && !pathset_is_settled(set, now_ns))
 			return false;
 	}
 	return now_ns >= shell->moving_until_ns;
@@ -262,7 +262,7 @@ shell_nodes_settle(struct shell *shell)
 		for (size_t i = 0; i < shell->listed_count; i++) {
 			struct pathset *set = shell->listed[i].paths[link];
 
-			if (set == NULL)
+			if (set == nullptr)
 				continue;
 			if (settles)
 				has_dropped |= pathset_settle(set);
@@ -283,7 +283,7 @@ shell_nodes_local(const struct shell *shell, uint32_t link)
 
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		const struct pathset *set = shell->listed[i].paths[link];
-		const bool has_path = shell->listed[i].member && set != NULL && set->count > 0;
+		const bool has_path = shell->listed[i].member && set != nullptr && set->count > 0;
 
 		if (!has_path)
 			continue;

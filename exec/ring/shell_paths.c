@@ -36,7 +36,7 @@ addresses_text(const struct shell *shell, const struct totem_output *output, cha
 	    output->node);
 	struct net_address address = { .len = 0 };
 
-	if (local == NULL)
+	if (local == nullptr)
 		local = &shell->config.link[output->link].net.local;
 	(void) links_peer_address_on(shell->links, output->link, output->node, &address);
 	(void) snprintf(text, WAY_BYTES, "(%s to %s)",

@@ -30,7 +30,7 @@ sleep_until(struct shell *shell, uint64_t due_ns)
 	if (due_ns <= now_ns)
 		return;
 	shell->timer_calls++;
-	(void) clock_nanosleep(CLOCK_MONOTONIC, 0, &wait, NULL);
+	(void) clock_nanosleep(CLOCK_MONOTONIC, 0, &wait, nullptr);
 }
 
 /* Does the keeper of the token send single frames in quick succession?  After a pause that gained
@@ -63,7 +63,7 @@ shell_pause(struct shell *shell)
 		sleep_until(shell, due_ns < kept_ns ? due_ns : kept_ns);
 	}
 	/* A token that hurries round for a few messages takes the processors from the clients. */
-	for (unsigned int i = 0; i < FILL_PAUSES_MAX && shell->engines != NULL
+	for (unsigned int i = 0; i < FILL_PAUSES_MAX && shell->engines != nullptr
 	    && engines_are_filling(shell->engines); i++) {
 		shell->streams = true;
 		sleep_until(shell, shell_now_ns() + PAUSE_NS);

@@ -70,7 +70,7 @@ probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 	/* A name that does not resolve leaves the node where it is. */
 	const bool stays = kind != PROBE_NEW || !has_next(set);
 	const bool tests = kind != PROBE_KEEPALIVE;
-	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = { 0 };
+	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = {};
 
 	probe_write(shell, node->node_id, link, kind, frame);
 	for (size_t i = 0; i < set->count; i++)
@@ -80,9 +80,8 @@ probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 }
 
 static void
-on_group_frame(void *shell, const uint8_t *data, size_t len, const struct net_address *source)
+on_group_frame(void *shell, const uint8_t *data, size_t len, const struct net_address *)
 {
-	(void) source;
 	if (len >= SHELL_PROBE_BYTES && data[KIND_OFFSET] == PROBE_GROUP)
 		(void) shell_probes_take(shell, data, len);
 }
@@ -90,7 +89,7 @@ on_group_frame(void *shell, const uint8_t *data, size_t len, const struct net_ad
 static void
 groups_probe(struct shell *shell)
 {
-	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = { 0 };
+	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = {};
 
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		const struct net_socket *group = &shell->probing.group[link];
@@ -111,7 +110,7 @@ shell_probes_send(struct shell *shell)
 		const struct shell_listed *node = &shell->listed[i];
 
 		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
-			if ((node->probed.moved >> link & 1) == 0 || node->paths[link] == NULL)
+			if ((node->probed.moved >> link & 1) == 0 || node->paths[link] == nullptr)
 				continue;
 			probe_send(shell, node, link, PROBE_NEW);
 			probe_send(shell, node, link, PROBE_KEEPALIVE);
@@ -135,7 +134,7 @@ probe_count(struct shell *shell, struct shell_listed *node, uint32_t link)
 	if (!has_next(set))
 		pathset_add(set, &path, PATHSET_KEPT)->is_next = true;
 	entry = pathset_find(set, &path);
-	if (entry != NULL)
+	if (entry != nullptr)
 		entry->is_probed = entry->is_next;
 }
 
@@ -153,7 +152,8 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 	const bool is_for_us = recipient == shell->config.totem.node_id || kind == PROBE_GROUP;
 	const bool is_expected = version == PROBE_VERSION && round != 0
 	    && round == shell->probing.round && is_for_us;
-	const bool has_paths = node != NULL && link < NET_LINKS_MAX && node->paths[link] != NULL;
+	const bool has_paths = node != nullptr && link < NET_LINKS_MAX
+	    && node->paths[link] != nullptr;
 
 	if (!buf_reader_ok(&in) || magic != PROBE_MAGIC)
 		return false;
@@ -212,7 +212,7 @@ missing_describe(const struct shell *shell, const struct shell_listed *node, str
 	const struct pathset *set = node->paths[link];
 	char from[INET6_ADDRSTRLEN] = "no known address", to[INET6_ADDRSTRLEN];
 
-	for (size_t i = set == NULL ? 0 : set->count; i-- > 0;)
+	for (size_t i = set == nullptr ? 0 : set->count; i-- > 0;)
 		if (set->entry[i].is_next)
 			(void) net_address_text(&set->entry[i].path.remote, from, sizeof from);
 	text_add(text, "%snode %" PRIu32 " (%s) does not reach node %" PRIu32 " at %s, UDP port "
@@ -263,7 +263,7 @@ node_prepare(struct shell *shell, const struct shell_plan *plan, const struct sh
 	struct net_path paths[NET_PATHS_MAX];
 	uint8_t links = 0;
 
-	if (node == NULL)
+	if (node == nullptr)
 		return 0;
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 		const bool is_common = plan->local[link][0].len != 0
@@ -271,7 +271,7 @@ node_prepare(struct shell *shell, const struct shell_plan *plan, const struct sh
 
 		if (!is_common)
 			continue;
-		if (shell_nodes_paths(node, link) == NULL)
+		if (shell_nodes_paths(node, link) == nullptr)
 			return -ENOMEM;
 		pathset_prepare(node->paths[link], paths,
 		    plan->paths(plan->source, node->node_id, link, paths));
@@ -328,8 +328,8 @@ shell_probes_end(struct shell *shell, bool keeps_paths)
 
 		node->probed = (struct shell_probed) { .moved = 0 };
 		for (uint32_t link = 0; link < NET_LINKS_MAX && !keeps_paths; link++)
-			if (node->paths[link] != NULL)
-				pathset_prepare(node->paths[link], NULL, 0);
+			if (node->paths[link] != nullptr)
+				pathset_prepare(node->paths[link], nullptr, 0);
 	}
 	if (shell->standby_polled != 0)
 		shell_links_soon(shell);

@@ -35,11 +35,11 @@ shell_keys_set(struct shell *shell, const struct net_keys *keys)
 	shell->keys = *keys;
 	shell->keys_ns = shell_now_ns();
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
-		if (links_net(shell->links, link) != NULL)
+		if (links_net(shell->links, link) != nullptr)
 			net_keys_set(links_net(shell->links, link), keys);
-	shell->config.totem.sealed = keys->own != NULL || other != NULL;
+	shell->config.totem.sealed = keys->own != nullptr || other != nullptr;
 	totem_sealing_set(shell->totem, shell->config.totem.sealed,
-	    /* checksums= */ keys->own == NULL || other == NULL);
+	    /* checksums= */ keys->own == nullptr || other == nullptr);
 	shell_links_tell(shell);
 }
 
@@ -87,7 +87,8 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 		shell_sealing_unreadable(shell, source, data, len);
 	if (why == CRYPTO_FOREIGN || now_ns - shell->keys_ns < LATE_NS)
 		return;
-	if (shell->config.stranger != NULL && (why != CRYPTO_CLEAR || peer_at(shell, source) != 0))
+	if (shell->config.stranger != nullptr
+	    && (why != CRYPTO_CLEAR || peer_at(shell, source) != 0))
 		shell->config.stranger(shell->config.host, data, len);
 	node_id = shell_history_stranger_due(shell, now_ns) ? peer_at(shell, source) : 0;
 	if (node_id != 0)

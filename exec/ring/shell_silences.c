@@ -19,16 +19,16 @@
 static struct shell_silent *
 silent_of(struct shell_silences *s, uint32_t node_id, bool makes)
 {
-	struct shell_silent *spare = NULL;
+	struct shell_silent *spare = nullptr;
 
 	for (struct shell_silent *each = s->node; each < s->node + TOTEM_NODES_MAX; each++) {
 		if (each->node_id == node_id)
 			return each;
-		if (!each->member && (spare == NULL || each->out_ns < spare->out_ns))
+		if (!each->member && (spare == nullptr || each->out_ns < spare->out_ns))
 			spare = each;
 	}
-	if (!makes || spare == NULL)
-		return NULL;
+	if (!makes || spare == nullptr)
+		return nullptr;
 	*spare = (struct shell_silent) { .node_id = node_id };
 	return spare;
 }
@@ -95,7 +95,7 @@ shell_silences_ended(struct shell_silences *s, uint32_t node_id, uint64_t length
 {
 	struct shell_silent *silent = silent_of(s, node_id, /* makes= */ false);
 
-	if (silent == NULL || length_ns <= silent->length_ns)
+	if (silent == nullptr || length_ns <= silent->length_ns)
 		return;
 	silent->length_ns = length_ns;
 	silent->end_ns = end_ns;
@@ -122,7 +122,7 @@ shell_silences_suspected(struct shell_silences *s, uint32_t node_id, uint64_t no
 {
 	struct shell_silent *silent = silent_of(s, node_id, /* makes= */ false);
 
-	if (silent != NULL)
+	if (silent != nullptr)
 		silent->suspected_ns = now_ns;
 }
 
@@ -133,7 +133,7 @@ shell_silences_given_up(struct shell_silences *s, uint32_t node_id, uint64_t now
 	struct shell_silent *silent = silent_of(s, node_id, /* makes= */ false);
 	uint64_t length_ns = totem_verdict_ns(s->timing);
 
-	if (silent == NULL || !silent->member || silent->out_ns != 0)
+	if (silent == nullptr || !silent->member || silent->out_ns != 0)
 		return;
 	if (now_ns - silent->suspected_ns < length_ns)
 		length_ns = MAX(length_ns, now_ns - silent->suspected_ns + s->timing->silence_ns);
@@ -146,7 +146,7 @@ member_note(struct shell_silences *s, const struct totem_member *member, uint64_
 {
 	struct shell_silent *silent = silent_of(s, member->node_id, /* makes= */ true);
 
-	if (silent == NULL)
+	if (silent == nullptr)
 		return;
 	if (silent->out_ns != 0 && silent->incarnation == member->incarnation)
 		enter(s, SILENCE_RETURNED, (struct silence) { .node_id = member->node_id },

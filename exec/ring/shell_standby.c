@@ -44,7 +44,7 @@ sockets_want(struct shell *shell)
 		for (size_t i = 0; i < shell->listed_count; i++) {
 			const struct pathset *set = shell->listed[i].paths[link];
 
-			for (size_t k = 0; set != NULL && k < set->count; k++)
+			for (size_t k = 0; set != nullptr && k < set->count; k++)
 				wanted |= socket_want(shell, link, &set->entry[k].path.local);
 		}
 	}
@@ -73,7 +73,7 @@ shell_standby_apply(struct shell *shell)
 	uint32_t lowest = 0;
 	uint64_t wanted;
 
-	while (lowest < NET_LINKS_MAX && links_net(shell->links, lowest) == NULL)
+	while (lowest < NET_LINKS_MAX && links_net(shell->links, lowest) == nullptr)
 		lowest++;
 	wanted = lowest < NET_LINKS_MAX ? sockets_want(shell) : 0;
 	links_standby_keep(shell->links, wanted);
@@ -83,7 +83,7 @@ shell_standby_apply(struct shell *shell)
 		one->fd = (wanted >> i & 1) != 0 ? links_standby_fd(shell->links, i) : -1;
 		if (one->fd < 0)
 			continue;
-		if (links_net(shell->links, one->link) == NULL)
+		if (links_net(shell->links, one->link) == nullptr)
 			one->link = lowest;
 		if (shell_poll_standby(shell, one->fd) == 0)
 			shell->standby_polled |= UINT64_C(1) << i;

@@ -60,7 +60,7 @@ timer_stop(struct shell *shell, qb_loop_timer_handle *timer)
 static void
 storage_say(struct shell *shell, int error)
 {
-	if (error != shell->storage_error && shell->config.storage != NULL)
+	if (error != shell->storage_error && shell->config.storage != nullptr)
 		shell->config.storage(shell->config.host, error);
 	shell->storage_error = error;
 }
@@ -115,9 +115,8 @@ timers_stop(struct shell *shell)
 }
 
 static void
-number_retry(void *shell)
+number_retry(void *)
 {
-	(void) shell;
 	disk.retry_timer = 0;
 	if (disk.retry_ns < RETRY_LAST_NS)
 		disk.retry_ns *= 2;
@@ -178,9 +177,8 @@ holders_done(void *owner, void *job)
 }
 
 static void
-write_release(void *job)
+write_release(void *)
 {
-	(void) job;
 	disk.writing = false;
 	write_next();
 }
@@ -237,7 +235,7 @@ shell_storage_end(struct shell *shell)
 	timers_stop(shell);
 	timer_stop(shell, &disk.retry_timer);
 	work_abandon(shell);
-	disk.shell = NULL;
+	disk.shell = nullptr;
 	disk.number_due |= shell->storage_error < 0;
 	write_next();
 }

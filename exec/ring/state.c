@@ -78,9 +78,9 @@ foreign_floor(const char *dir_path, uint64_t *ret_floor)
 	int r = 0;
 
 	*ret_floor = 0;
-	if (dir == NULL)
+	if (dir == nullptr)
 		return errno == ENOENT ? 0 : -errno;
-	while (errno = 0, (entry = readdir(dir)) != NULL) {
+	while (errno = 0, (entry = readdir(dir)) != nullptr) {
 		uint64_t number;
 		int error;
 
@@ -111,11 +111,11 @@ void
 state_find(const char *dir, time_t now, struct state_found *found)
 {
 	char path[STATE_PATH_MAX + 64];
-	uint8_t data[STATE_FILE_BYTES + 1] = { 0 };
+	uint8_t data[STATE_FILE_BYTES + 1] = {};
 	uint64_t clock, foreign;
 	ssize_t n;
 
-	*found = (struct state_found) { 0 };
+	*found = (struct state_found) {};
 	(void) snprintf(path, sizeof path, "%s/%s", dir, STATE_FILE_NAME);
 	n = state_file_read(path, data, sizeof data);
 	if (n >= 0 && state_decode(data, (size_t) n, &found->ring_seq_floor) == 0)

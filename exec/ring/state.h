@@ -7,7 +7,6 @@
  */
 #ifndef CORE_STATE_H
 #define CORE_STATE_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -44,7 +44,7 @@ engines_count(const struct engines *set)
 bool
 engines_have_no_ring(const struct engines *set)
 {
-	return set->config.totem == NULL;
+	return set->config.totem == nullptr;
 }
 
 void
@@ -61,7 +61,7 @@ engines_dump(struct engines *set)
 		    s->refused, s->requests, s->records, s->events, s->doorbells_tx,
 		    s->doorbells_rx, s->backlog_bytes, s->congestions, s->slow_cut,
 		    s->garbage_cut);
-		if (set->host[i]->engine.dump != NULL)
+		if (set->host[i]->engine.dump != nullptr)
 			set->host[i]->engine.dump(set->host[i]->instance);
 	}
 }
@@ -91,7 +91,7 @@ static void
 sync_calling(const struct cs_host *host, enum record_site site, enum record_call call)
 {
 	static const uint64_t none[CS_RECORD_VALUES];
-	const char *name = host->engine.description != NULL ? host->engine.description
+	const char *name = host->engine.description != nullptr ? host->engine.description
 	    : host->engine.name;
 
 	recorder_doing(SITE_DOING_CALL, (uint16_t) call, host->engine.service_id);
@@ -114,7 +114,7 @@ hold(struct engines *set, bool on)
 		return;
 	set->held = on;
 	for (size_t i = 0; i < set->count; i++)
-		if (set->host[i]->engine.sync_process != NULL
+		if (set->host[i]->engine.sync_process != nullptr
 		    && (set->host[i]->engine.flags & CS_ENGINE_ALWAYS) == 0)
 			ipc_server_hold(set->host[i]->server, on);
 }
@@ -131,7 +131,7 @@ barrier_send(struct engines *set)
 	buf_put_u16(&out, ENGINES_SYNC_SERVICE);
 	buf_put_u16(&out, 0);
 	r = totem_submit_parts(set->config.totem, shell_now_ns(), TOTEM_QUEUE_SYNC, TOTEM_AGREED,
-	    part, 2, NULL);
+	    part, 2, nullptr);
 	set->sent_count += r == 0;
 	return r;
 }
@@ -183,33 +183,33 @@ drive(struct engines *set)
 		size_t at = 0;
 		enum sync_do what = sync_next(&set->sync, &at);
 		const struct cs_engine *engine = set->count > 0 ? &set->host[at]->engine : &none;
-		void *instance = set->count > 0 ? set->host[at]->instance : NULL;
+		void *instance = set->count > 0 ? set->host[at]->instance : nullptr;
 
 		switch (what) {
 		case SYNC_DO_NOTHING:
 			return;
 		case SYNC_DO_INIT:
-			if (engine->sync_init == NULL)
+			if (engine->sync_init == nullptr)
 				break;
 			sync_calling(set->host[at], SITE_SYNC_BEGUN, CALL_SYNC_INIT);
 			engine->sync_init(instance, &set->transitional_config,
 			    &set->regular_config);
 			break;
 		case SYNC_DO_PROCESS:
-			sync_processed(&set->sync, at, engine->sync_process == NULL ? 0
+			sync_processed(&set->sync, at, engine->sync_process == nullptr ? 0
 			    : engine_process(set->host[at]));
 			break;
 		case SYNC_DO_SEND:
 			sync_sent(&set->sync, barrier_send(set));
 			break;
 		case SYNC_DO_ACTIVATE:
-			if (engine->sync_activate == NULL)
+			if (engine->sync_activate == nullptr)
 				break;
 			sync_calling(set->host[at], SITE_SYNC_COMMITTED, CALL_SYNC_ACTIVATE);
 			engine->sync_activate(instance);
 			break;
 		case SYNC_DO_ABORT:
-			if (engine->sync_abort == NULL)
+			if (engine->sync_abort == nullptr)
 				break;
 			sync_calling(set->host[at], SITE_SYNC_ABORTED, CALL_SYNC_ABORT);
 			engine->sync_abort(instance);
@@ -324,7 +324,7 @@ parts_deliver(const struct cs_host *host, const struct totem_output *output)
 {
 	struct iovec iov[TOTEM_PARTS_MAX];
 
-	if (output->data != NULL || host->engine.deliver_parts == NULL)
+	if (output->data != nullptr || host->engine.deliver_parts == nullptr)
 		return false;
 	for (size_t i = 0, skip = ENGINES_HEAD_BYTES; i < output->part_count; i++, skip = 0)
 		iov[i] = (struct iovec) { (uint8_t *) (uintptr_t) output->parts[i].data + skip,
@@ -341,10 +341,10 @@ engines_deliver(struct engines *set, struct totem_output *output)
 
 	if (output->len < ENGINES_HEAD_BYTES)
 		return;
-	if (output->data == NULL && output->parts[0].len < ENGINES_HEAD_BYTES)
+	if (output->data == nullptr && output->parts[0].len < ENGINES_HEAD_BYTES)
 		totem_join(set->config.totem, output);
 	/* The engine's version follows, but barriers report differences. */
-	in = buf_reader(output->data != NULL ? output->data : output->parts[0].data, 2);
+	in = buf_reader(output->data != nullptr ? output->data : output->parts[0].data, 2);
 	service = buf_get_u16(&in);
 	if (service == ENGINES_SYNC_SERVICE) {
 		totem_join(set->config.totem, output);
@@ -386,7 +386,7 @@ feed(struct engines *set)
 	for (size_t i = 0; i < set->count; i++)
 		if (set->host[i]->starved) {
 			set->host[i]->starved = false;
-			if (set->host[i]->engine.room != NULL)
+			if (set->host[i]->engine.room != nullptr)
 				set->host[i]->engine.room(set->host[i]->instance);
 			ipc_server_kick(set->host[i]->server);
 		}
@@ -442,7 +442,7 @@ engines_are_filling(struct engines *set)
 void
 engines_batch(struct engines *set, bool on)
 {
-	if (set->config.clients != NULL)
+	if (set->config.clients != nullptr)
 		(on ? ipc_batch_begin : ipc_batch_end)(set->config.clients);
 }
 

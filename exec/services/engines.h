@@ -6,7 +6,6 @@
  */
 #ifndef CORE_ENGINES_H
 #define CORE_ENGINES_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

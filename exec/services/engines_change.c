@@ -42,7 +42,7 @@ static void change_run(void *argument);
 static void
 change_end(struct engines_change *change)
 {
-	change->set->change = NULL;
+	change->set->change = nullptr;
 	free(change);
 }
 
@@ -56,7 +56,7 @@ change_soon(struct engines_change *change, uint64_t delay_ns)
 		return;
 	engines_log(change->set, "SERV", LOG_ERR, "engine %s is not %s: %s", change->name,
 	    change->load ? "loaded" : "unloaded", strerror(-r));
-	if (change->module != NULL)
+	if (change->module != nullptr)
 		(void) dlclose(change->module);
 	change_end(change);
 }
@@ -78,7 +78,7 @@ unload(struct engines *set, const char *name)
 {
 	struct cs_host *host = engines_find(set, name);
 
-	if (host == NULL) {
+	if (host == nullptr) {
 		engines_log(set, "SERV", LOG_WARNING, "engine %s is not unloaded: it does not run",
 		    name);
 		return;
@@ -109,7 +109,7 @@ static void
 begin_now(struct engines *set, struct cs_host *host)
 {
 	host->engine.confchg(host->instance, &set->regular_config);
-	if (host->engine.quorum != NULL)
+	if (host->engine.quorum != nullptr)
 		host->engine.quorum(host->instance, &set->quorum);
 }
 
@@ -118,7 +118,7 @@ static void
 begin_with_ring(struct engines *set, struct cs_host *host)
 {
 	host->is_late = true;
-	if (host->engine.sync_process != NULL && (host->engine.flags & CS_ENGINE_ALWAYS) == 0)
+	if (host->engine.sync_process != nullptr && (host->engine.flags & CS_ENGINE_ALWAYS) == 0)
 		ipc_server_hold(host->server, true);
 	totem_gather(set->config.totem, shell_now_ns());
 	set->config.wake(set->config.host);
@@ -129,14 +129,14 @@ load(struct engines *set, const struct engines_change *change)
 {
 	struct cs_host *host;
 
-	if (change->module == NULL) {
+	if (change->module == nullptr) {
 		engines_log(set, "SERV", LOG_ERR, "engine %s is not loaded: %s", change->path,
 		    change->why);
 		engine_keys_stopped(set, change->name, change->why);
 		return;
 	}
 	host = engine_begin(set, change->path, change->module);
-	if (host == NULL)
+	if (host == nullptr)
 		return;
 	if (strcmp(host->engine.name, change->name) != 0)
 		other_name_say(set, change, host->engine.name);
@@ -146,8 +146,8 @@ load(struct engines *set, const struct engines_change *change)
 		    "daemon.  Engines in C++ need the compiler option -fno-gnu-unique.",
 		    change->path);
 	engines_list_changed(set);
-	if (host->engine.sync_init != NULL || host->engine.sync_process != NULL
-	    || host->engine.sync_activate != NULL)
+	if (host->engine.sync_init != nullptr || host->engine.sync_process != nullptr
+	    || host->engine.sync_activate != nullptr)
 		begin_with_ring(set, host);
 	else
 		begin_now(set, host);
@@ -180,11 +180,11 @@ module_read(void *argument)
 	struct engines_change *change = argument;
 	void *stayed = dlopen(change->path, RTLD_NOW | RTLD_LOCAL | RTLD_NOLOAD);
 
-	change->stayed = stayed != NULL;
+	change->stayed = stayed != nullptr;
 	change->module = dlopen(change->path, RTLD_NOW | RTLD_LOCAL);
-	if (stayed != NULL)
+	if (stayed != nullptr)
 		(void) dlclose(stayed);
-	if (change->module == NULL)
+	if (change->module == nullptr)
 		(void) snprintf(change->why, sizeof change->why, "%s", dlerror());
 }
 
@@ -194,7 +194,7 @@ module_release(void *job)
 {
 	struct engines_change *change = job;
 
-	if (change->set != NULL)
+	if (change->set != nullptr)
 		change_run(change);
 	else
 		free(change);
@@ -214,11 +214,11 @@ change_begin(struct engines *set, bool to_load, const char *name, size_t len)
 	struct engines_change *change = calloc(1, sizeof *change);
 	int r = 0;
 
-	if (change == NULL)
+	if (change == nullptr)
 		return -ENOMEM;
 	change->job = (struct work_job) { .run = module_read, .done = module_done,
 	    .release = module_release, .owner = set };
-	change->set = to_load ? NULL : set;
+	change->set = to_load ? nullptr : set;
 	change->load = to_load;
 	memcpy(change->name, name, len);
 	(void) snprintf(change->path, sizeof change->path, "%s/%s.so", set->config.directory,
@@ -229,7 +229,7 @@ change_begin(struct engines *set, bool to_load, const char *name, size_t len)
 	else
 		change_soon(change, 1);
 	if (r < 0)
-		set->change = NULL;
+		set->change = nullptr;
 	return r;
 }
 
@@ -254,17 +254,17 @@ engines_command(struct engines *set, enum cs_command command, const char *name, 
 	char text[NAME_BYTES];
 
 	/* An engine asks for it in its init() while the daemon starts. */
-	if (set == NULL)
+	if (set == nullptr)
 		return -EAGAIN;
 	if (!name_take(set, to_load, name, len, text))
 		return -EINVAL;
 	if (engines_have_no_ring(set))
 		return -EAGAIN;
-	if (set->change != NULL)
+	if (set->change != nullptr)
 		return -EBUSY;
-	if (to_load && engines_find(set, text) != NULL)
+	if (to_load && engines_find(set, text) != nullptr)
 		return -EEXIST;
-	if (!to_load && engines_find(set, text) == NULL)
+	if (!to_load && engines_find(set, text) == nullptr)
 		return -ENOENT;
 	return change_begin(set, to_load, text, len);
 }
@@ -274,12 +274,12 @@ engines_change_forget(struct engines *set)
 {
 	struct engines_change *change = set->change;
 
-	set->change = NULL;
+	set->change = nullptr;
 	work_abandon(set);
-	if (change == NULL || change->set == NULL)
+	if (change == nullptr || change->set == nullptr)
 		return;
 	(void) qb_loop_timer_del(set->config.loop, change->timer);
-	if (change->module != NULL)
+	if (change->module != nullptr)
 		(void) dlclose(change->module);
 	free(change);
 }

@@ -21,7 +21,7 @@ service_key(const char *name, const char *key, char text[CS_STORE_KEY_MAX + 1])
 
 	text_add(&out, "runtime.services.%.64s", name);
 	for (size_t at = strlen("runtime.services."); text[at] != '\0'; at++) {
-		if (strchr(ALLOWED, text[at]) == NULL)
+		if (strchr(ALLOWED, text[at]) == nullptr)
 			text[at] = '_';
 	}
 	text_add(&out, ".%s", key);
@@ -72,20 +72,20 @@ static const char *const counters[] = { "rx", "tx" };
 static int
 counter_find(struct engines *set, const char *after, bool equal, struct cs_value *ret_value)
 {
-	const uint64_t *found = NULL;
+	const uint64_t *found = nullptr;
 	char key[CS_STORE_KEY_MAX + 1], *best = set->counter_key;
 
 	for (size_t i = 0; i < 2 * set->count; i++) {
 		const struct cs_host *host = set->host[i / 2];
 		int order = strcmp(service_key(host->engine.name, counters[i % 2], key), after);
 
-		if (equal ? order != 0 : order <= 0 || (found != NULL && strcmp(key, best) > 0))
+		if (equal ? order != 0 : order <= 0 || (found != nullptr && strcmp(key, best) > 0))
 			continue;
 		found = i % 2 == 0 ? &host->delivered_count : &host->sent_count;
 		memcpy(best, key, sizeof key);
 		*ret_value = (struct cs_value) { CS_VALUE_UINT64, found, sizeof *found };
 	}
-	return found == NULL ? -ENOENT : 0;
+	return found == nullptr ? -ENOENT : 0;
 }
 
 static int

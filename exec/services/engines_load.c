@@ -71,12 +71,13 @@ descriptor_copy(const struct cs_engine *from, struct cs_engine *ret_engine)
 static const char *
 descriptor_fault(const struct engines *set, const struct cs_engine *engine)
 {
-	if (engine->name == NULL || engine->name[0] == '\0' || engine->description == NULL
-	    || engine->subsystem == NULL)
+	if (engine->name == nullptr || engine->name[0] == '\0' || engine->description == nullptr
+	    || engine->subsystem == nullptr)
 		return "its descriptor has no name, description or subsystem";
-	if (engine->init == NULL || engine->exit == NULL || engine->deliver == NULL
-	    || engine->confchg == NULL || engine->conn_open == NULL || engine->conn_close == NULL
-	    || engine->request == NULL)
+	if (engine->init == nullptr || engine->exit == nullptr || engine->deliver == nullptr
+	    || engine->confchg == nullptr || engine->conn_open == nullptr
+	    || engine->conn_close == nullptr
+	    || engine->request == nullptr)
 		return "its descriptor lacks one of the functions init, exit, deliver, confchg, "
 		    "conn_open, conn_close and request";
 	if (engine->service_id == ENGINES_SYNC_SERVICE)
@@ -85,7 +86,7 @@ descriptor_fault(const struct engines *set, const struct cs_engine *engine)
 		if (set->host[i]->engine.service_id == engine->service_id
 		    || strcmp(set->host[i]->engine.name, engine->name) == 0)
 			return "another engine has its service id or name";
-	return NULL;
+	return nullptr;
 }
 
 /* ---- modules ---- */
@@ -96,7 +97,7 @@ engines_find(const struct engines *set, const char *name)
 	for (size_t i = 0; i < set->count; i++)
 		if (strcmp(set->host[i]->engine.name, name) == 0)
 			return set->host[i];
-	return NULL;
+	return nullptr;
 }
 
 /* In the order of service ids, in which engines are called. */
@@ -127,7 +128,7 @@ name_of(const char *path, char name[CS_STORE_KEY_MAX + 1])
 {
 	const char *slash = strrchr(path, '/');
 
-	(void) snprintf(name, CS_STORE_KEY_MAX + 1, "%s", slash == NULL ? path : slash + 1);
+	(void) snprintf(name, CS_STORE_KEY_MAX + 1, "%s", slash == nullptr ? path : slash + 1);
 	name[strcspn(name, ".")] = '\0';
 }
 
@@ -139,7 +140,7 @@ refuse(struct engines *set, const char *path, const char *why)
 
 	engines_log(set, "SERV", LOG_ERR, "engine %s is not loaded: %s", path, why);
 	name_of(path, name);
-	if (engines_find(set, name) == NULL)
+	if (engines_find(set, name) == nullptr)
 		engine_keys_stopped(set, name, why);
 }
 
@@ -151,9 +152,9 @@ host_new(struct engines *set, const char *path, void *module)
 	struct cs_host *host = calloc(1, sizeof *host);
 	const char *fault;
 
-	if (host == NULL)
+	if (host == nullptr)
 		fault = strerror(ENOMEM);
-	else if (descriptor == NULL)
+	else if (descriptor == nullptr)
 		fault = "it exports no " CS_ENGINE_SYMBOL;
 	else if (!descriptor_copy(descriptor, &host->engine))
 		fault = has_size(descriptor) && descriptor->size < sizeof host->engine
@@ -161,12 +162,12 @@ host_new(struct engines *set, const char *path, void *module)
 		    : "it was built for another engine interface";
 	else
 		fault = descriptor_fault(set, &host->engine);
-	if (fault != NULL) {
-		if (host == NULL)
+	if (fault != nullptr) {
+		if (host == nullptr)
 			shortage_note(set, -ENOMEM);
 		refuse(set, path, fault);
 		free(host);
-		return NULL;
+		return nullptr;
 	}
 	host->head.ops = &host_ops;
 	host->set = set;
@@ -179,13 +180,13 @@ host_new(struct engines *set, const char *path, void *module)
 static struct cs_host *
 module_take(struct engines *set, const char *path, void *module)
 {
-	struct cs_host *host = NULL;
+	struct cs_host *host = nullptr;
 
 	if (set->count == SYNC_ENGINES_MAX)
 		refuse(set, path, "there are 32 engines already, the most that a ring can have");
 	else
 		host = host_new(set, path, module);
-	if (host == NULL)
+	if (host == nullptr)
 		(void) dlclose(module);
 	else
 		insert(set, host);
@@ -199,7 +200,7 @@ load(struct engines *set, const char *path)
 
 	errno = 0;
 	module = dlopen(path, RTLD_NOW | RTLD_LOCAL);
-	if (module == NULL) {
+	if (module == nullptr) {
 		shortage_note(set, -errno);
 		refuse(set, path, dlerror());
 		return;
@@ -266,7 +267,7 @@ discard(struct cs_host *host)
 	host->server = ipc_server_free(host->server);
 	kv_disown(set->config.store, &host->owner);
 	host_keep_forget(host);
-	(void) host_blocks(host, NULL);
+	(void) host_blocks(host, nullptr);
 	take_out(set, host);
 	(void) dlclose(host->module);
 	free(host);
@@ -280,7 +281,7 @@ start_failed(struct engines *set, const char *engine, int error)
 	const char *why = error == -ENOTSUP ? "the configuration does not ask for it"
 	    : strerror(-error);
 
-	engines_log(set, "SERV", error == -ENOTSUP && set->change == NULL ? LOG_DEBUG : LOG_ERR,
+	engines_log(set, "SERV", error == -ENOTSUP && set->change == nullptr ? LOG_DEBUG : LOG_ERR,
 	    "engine %s does not start: %s", engine, why);
 	return why;
 }
@@ -298,7 +299,7 @@ start(struct cs_host *host)
 	host->owner.instance = host->instance;
 	host->owner.starting = false;
 	if (r == 0) {
-		r = host->server == NULL ? host_serve(host) : 0;
+		r = host->server == nullptr ? host_serve(host) : 0;
 		if (r == 0) {
 			engines_log(set, "SERV", LOG_INFO, "Service engine loaded: %s [%u]",
 			    host->engine.description, host->engine.service_id);
@@ -417,7 +418,7 @@ engine_begin(struct engines *set, const char *path, void *module)
 {
 	struct cs_host *host = module_take(set, path, module);
 
-	return host != NULL && start(host) ? host : NULL;
+	return host != nullptr && start(host) ? host : nullptr;
 }
 
 void
@@ -436,7 +437,7 @@ engines_new(const struct engines_config *config, struct engines **ret_engines)
 	struct stats_sources sources;
 	int r;
 
-	if (set == NULL)
+	if (set == nullptr)
 		return -ENOMEM;
 	set->config = *config;
 	set->quorum = (struct cs_quorum) { .size = sizeof set->quorum,
@@ -462,8 +463,8 @@ engines_new(const struct engines_config *config, struct engines **ret_engines)
 struct engines *
 engines_free(struct engines *set)
 {
-	if (set == NULL)
-		return NULL;
+	if (set == nullptr)
+		return nullptr;
 	engines_change_forget(set);
 	while (set->count > 0)
 		engine_end(set->host[set->count - 1]);
@@ -472,5 +473,5 @@ engines_free(struct engines *set)
 	/* The daemon may try again with another set, which could not provide the prefix then. */
 	kv_remove_all(set->config.store, "runtime.services.");
 	free(set);
-	return NULL;
+	return nullptr;
 }

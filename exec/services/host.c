@@ -26,9 +26,8 @@ ipc_of(struct cs_conn *conn)
 }
 
 static uint64_t
-host_now_ns(const struct cs_host *host)
+host_now_ns(const struct cs_host *)
 {
-	(void) host;
 	return shell_now_ns();
 }
 
@@ -61,7 +60,7 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 	for (size_t i = 0; i < iov_count; i++)
 		part[i + 1] = (struct totem_part) { iov[i].iov_base, iov[i].iov_len };
 	/* Before the activation only synchronisation messages are sent. */
-	if (!engines_active(set) && host->engine.sync_process != NULL)
+	if (!engines_active(set) && host->engine.sync_process != nullptr)
 		queue = TOTEM_QUEUE_SYNC;
 	r = totem_submit_parts(set->config.totem, now_ns, queue, guarantee == CS_SAFE
 	    ? TOTEM_SAFE : TOTEM_AGREED, part, iov_count + 1, &number);
@@ -69,7 +68,7 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 		host->starved = true;
 	if (r < 0)
 		return r;
-	if (queue == TOTEM_QUEUE_APP && set->config.latency != NULL)
+	if (queue == TOTEM_QUEUE_APP && set->config.latency != nullptr)
 		latency_sent(set->config.latency, number, now_ns);
 	host->sent_count++;
 	set->sent_count++;
@@ -87,30 +86,27 @@ host_multicast_room(const struct cs_host *host)
 	if (engines_have_no_ring(host->set))
 		return 0;
 	room = totem_app_room(host->set->config.totem);
-	if (!engines_active(host->set) && host->engine.sync_process != NULL)
+	if (!engines_active(host->set) && host->engine.sync_process != nullptr)
 		return TOTEM_SYNC_QUEUE_BYTES / 2;
 	return room > ENGINES_HEAD_BYTES ? room - ENGINES_HEAD_BYTES : 0;
 }
 
 static void
-host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+host_reply(struct cs_host *, struct cs_conn *conn, const void *data, size_t len)
 {
-	(void) host;
 	ipc_reply(ipc_of(conn), data, len);
 }
 
 static int
-host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function, const struct iovec *iov,
+host_event(struct cs_host *, struct cs_conn *conn, uint32_t function, const struct iovec *iov,
     size_t iov_count)
 {
-	(void) host;
 	return ipc_event(ipc_of(conn), function, iov, iov_count);
 }
 
 static void
-host_disconnect(struct cs_host *host, struct cs_conn *conn, const char *why)
+host_disconnect(struct cs_host *, struct cs_conn *conn, const char *why)
 {
-	(void) host;
 	ipc_disconnect(ipc_of(conn), why);
 }
 
@@ -162,16 +158,15 @@ host_log(const struct cs_host *host, int priority, const char *format, ...)
 	host->set->config.log(host->set->config.host, host->engine.subsystem, priority, line);
 }
 
-static void __attribute__((noreturn))
+[[noreturn]] static void
 host_fail(const struct cs_host *host, const char *why)
 {
 	host->set->config.fail(host->set->config.host, host->engine.name, why);
 }
 
 static const struct cs_store_ops *
-host_store(struct cs_host *host)
+host_store(struct cs_host *)
 {
-	(void) host;
 	return &host_store_ops;
 }
 
@@ -190,7 +185,7 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 
 	if (command == CS_COMMAND_END_PROBATION)
 		return totem_probation_end(config->totem, host_now_ns(host)) ? -EINPROGRESS : 0;
-	if (config->command == NULL)
+	if (config->command == nullptr)
 		return -EOPNOTSUPP;
 	return config->command(config->host, command, data, len);
 }
@@ -200,7 +195,7 @@ has_carrier(const struct cs_host *host)
 {
 	const struct engines_config *config = &host->set->config;
 
-	return config->has_carrier == NULL || config->has_carrier(config->host);
+	return config->has_carrier == nullptr || config->has_carrier(config->host);
 }
 
 const struct cs_host_ops host_ops = {

@@ -24,9 +24,9 @@
 
 #define ERRNO_MAX	4095
 
-_Static_assert(CS_BLOCK_BYTES == WITNESS_BLOCK_BYTES && CS_BLOCK_DATA_BYTES == WITNESS_DATA_BYTES
+static_assert(CS_BLOCK_BYTES == WITNESS_BLOCK_BYTES && CS_BLOCK_DATA_BYTES == WITNESS_DATA_BYTES
     && CS_BLOCKS_MAX == WITNESS_CHILD_BLOCKS, "the child does what engines are promised");
-_Static_assert(sizeof(struct witness_request) <= PIPE_BUF, "a request is written at once");
+static_assert(sizeof(struct witness_request) <= PIPE_BUF, "a request is written at once");
 
 struct answer {
 	void (*done)(void *instance, int error, const void *data);
@@ -54,8 +54,8 @@ static int
 program_execute(struct child_ends *ends, pid_t *ret_pid)
 {
 	char path[PATH_MAX], name[] = WITNESS_PROGRAM, command[] = WITNESS_CHILD_COMMAND;
-	char *const argv[] = { name, command, NULL };
-	char *const environment[] = { ends->lock_variable, NULL };
+	char *const argv[] = { name, command, nullptr };
+	char *const environment[] = { ends->lock_variable, nullptr };
 	posix_spawn_file_actions_t actions;
 	int r = posix_spawn_file_actions_init(&actions);
 
@@ -73,7 +73,7 @@ program_execute(struct child_ends *ends, pid_t *ret_pid)
 		r = posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY,
 		    0);
 	if (r == 0)
-		r = posix_spawn(ret_pid, path, &actions, NULL, argv, environment);
+		r = posix_spawn(ret_pid, path, &actions, nullptr, argv, environment);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	/* The log must not say that the storage is missing. */
 	return r == ENOENT ? ENOPKG : r;
@@ -91,7 +91,7 @@ child_thread(void *argument)
 	int32_t error;
 
 	(void) sigfillset(&all);
-	(void) pthread_sigmask(SIG_BLOCK, &all, NULL);
+	(void) pthread_sigmask(SIG_BLOCK, &all, nullptr);
 	error = -program_execute(ends, &pid);
 	if (error < 0)
 		(void) !write(ends->answer_fd, &error, sizeof error);
@@ -101,11 +101,11 @@ child_thread(void *argument)
 	(void) close(ends->request_fd);
 	free(ends);
 	/* An engine that waits for any child may have freed the process id. */
-	if (error == 0 && waitpid(pid, NULL, WNOHANG) == 0 && kill(pid, SIGTERM) == 0) {
+	if (error == 0 && waitpid(pid, nullptr, WNOHANG) == 0 && kill(pid, SIGTERM) == 0) {
 		(void) kill(pid, SIGCONT);
-		(void) waitpid(pid, NULL, 0);
+		(void) waitpid(pid, nullptr, 0);
 	}
-	return NULL;
+	return nullptr;
 }
 
 static int
@@ -115,7 +115,7 @@ child_thread_start(int request_fd, int answer_fd, const char *run_dir)
 	pthread_t thread;
 	int r;
 
-	if (ends == NULL)
+	if (ends == nullptr)
 		return -ENOMEM;
 	*ends = (struct child_ends) { .request_fd = request_fd, .answer_fd = answer_fd };
 	(void) snprintf(ends->lock_variable, sizeof ends->lock_variable,
@@ -164,18 +164,18 @@ on_answer(int32_t fd, int32_t revents, void *data)
 {
 	struct cs_host *host = data;
 	struct answer *answer = host->child->answer;
-	const bool is_sound = answer != NULL && answer_read(fd, answer);
+	const bool is_sound = answer != nullptr && answer_read(fd, answer);
 
 	if (is_sound && answer->got < answer->len)
 		return 0;
 	if (!is_sound || (revents & POLLHUP) != 0)
 		child_end(host);
-	if (answer == NULL)
+	if (answer == nullptr)
 		return 0;
 	/* The engine may make its next request, or end the child. */
-	host->child->answer = NULL;
+	host->child->answer = nullptr;
 	answer->done(host->instance, is_sound ? answer->error : -EPIPE,
-	    is_sound && answer->len > sizeof answer->error ? answer->data : NULL);
+	    is_sound && answer->len > sizeof answer->error ? answer->data : nullptr);
 	free(answer);
 	engines_report(host->set);
 	host->set->config.turned(host->set->config.host);
@@ -215,33 +215,33 @@ child_start(struct cs_host *host)
 static int
 request_fill(const struct cs_blocks *from, struct witness_request *request)
 {
-	if (from->path != NULL && strlen(from->path) >= sizeof request->path)
+	if (from->path != nullptr && strlen(from->path) >= sizeof request->path)
 		return -ENAMETOOLONG;
-	if (from->path != NULL)
+	if (from->path != nullptr)
 		memcpy(request->path, from->path, strlen(from->path) + 1);
-	if (from->data != NULL)
+	if (from->data != nullptr)
 		memcpy(request->data, from->data, sizeof request->data);
 	request->format = WITNESS_CHILD_FORMAT;
 	request->first = from->first;
 	request->count = from->count;
-	request->writes = from->data != NULL;
-	request->reopens = from->path != NULL;
-	return from->done != NULL && witness_request_is_valid(request) ? 0 : -EINVAL;
+	request->writes = from->data != nullptr;
+	request->reopens = from->path != nullptr;
+	return from->done != nullptr && witness_request_is_valid(request) ? 0 : -EINVAL;
 }
 
 static int
 request_send(struct cs_host *host, const struct cs_blocks *request)
 {
 	struct host_child *child = host->child;
-	const size_t bytes = request->data != NULL ? 0 : request->count * CS_BLOCK_DATA_BYTES;
+	const size_t bytes = request->data != nullptr ? 0 : request->count * CS_BLOCK_DATA_BYTES;
 	struct answer *answer = malloc(sizeof *answer + bytes);
-	int r = answer == NULL ? -ENOMEM : child->answer_fd < 0 ? child_start(host) : 0;
+	int r = answer == nullptr ? -ENOMEM : child->answer_fd < 0 ? child_start(host) : 0;
 
 	if (r == 0 && write(child->request_fd, &child->request, sizeof child->request) < 0) {
 		r = -errno;
 		child_end(host);
 	}
-	if (answer == NULL || r < 0) {
+	if (answer == nullptr || r < 0) {
 		free(answer);
 		return r;
 	}
@@ -255,21 +255,21 @@ host_blocks(struct cs_host *host, const struct cs_blocks *request)
 {
 	int r;
 
-	if (host->child == NULL && request == NULL)
+	if (host->child == nullptr && request == nullptr)
 		return 0;
-	if (host->child == NULL) {
+	if (host->child == nullptr) {
 		host->child = malloc(sizeof *host->child);
-		if (host->child == NULL)
+		if (host->child == nullptr)
 			return -ENOMEM;
 		*host->child = (struct host_child) { .request_fd = -1, .answer_fd = -1 };
 	}
-	if (request == NULL) {
+	if (request == nullptr) {
 		child_end(host);
 		free(host->child->answer);
 		free(host->child);
-		host->child = NULL;
+		host->child = nullptr;
 		return 0;
 	}
-	r = host->child->answer != NULL ? -EBUSY : request_fill(request, &host->child->request);
+	r = host->child->answer != nullptr ? -EBUSY : request_fill(request, &host->child->request);
 	return r < 0 ? r : request_send(host, request);
 }

@@ -108,7 +108,7 @@ on_record(void *argument, struct ipc_conn *conn, uint32_t function, const void *
 	int r;
 
 	/* This is no garbage, but the program must not go on as if the engine had its message. */
-	if (host->engine.conn_data == NULL) {
+	if (host->engine.conn_data == nullptr) {
 		ipc_disconnect(conn, "it sent a message, and this engine takes calls only");
 		return 0;
 	}
@@ -156,9 +156,8 @@ on_congested(void *argument, bool on)
 }
 
 static void
-on_lags(void *argument, pid_t pid, bool disconnected)
+on_lags(void *, pid_t pid, bool disconnected)
 {
-	(void) argument;
 	record_event(&recorder_history, SITE_LAGGARD, shell_now_ns(), 0, (uint64_t) pid,
 	    disconnected);
 }

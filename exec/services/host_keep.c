@@ -53,7 +53,7 @@ keeping_done(void *owner, void *job)
 	const struct keeping *k = job;
 	struct cs_host *host = owner;
 
-	if (host->engine.kept != NULL)
+	if (host->engine.kept != nullptr)
 		host->engine.kept(host->instance, k->name, k->error);
 	engines_report(host->set);
 	host->set->config.turned(host->set->config.host);
@@ -68,15 +68,15 @@ host_keep_forget(const struct cs_host *host)
 int
 host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 {
-	struct keeping *k = NULL;
+	struct keeping *k = nullptr;
 
 	if (!name_is_valid(name) || len == 0 || len > CS_ENGINE_KEEP_MAX)
 		return -EINVAL;
-	while ((k = work_next(&queue, k)) != NULL)
+	while ((k = work_next(&queue, k)) != nullptr)
 		if (k->job.owner == host)
 			return -EBUSY;
 	k = calloc(1, sizeof *k);
-	if (k == NULL)
+	if (k == nullptr)
 		return -ENOMEM;
 	k->job = (struct work_job) { .run = keeping_write, .done = keeping_done, .release = free,
 	    .owner = host };
@@ -96,7 +96,7 @@ host_kept_before(struct cs_host *host, const char *name, void *data, size_t size
 	if (!name_is_valid(name))
 		return -EINVAL;
 	/* What the engine kept before it was unloaded may not be on the disk yet. */
-	for (const struct keeping *k = NULL; (k = work_next(&queue, k)) != NULL;) {
+	for (const struct keeping *k = nullptr; (k = work_next(&queue, k)) != nullptr;) {
 		if (strcmp(k->name, name) != 0)
 			continue;
 		len = (ssize_t) (k->len < size ? k->len : size);

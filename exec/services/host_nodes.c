@@ -15,7 +15,7 @@
 
 #define HEARD_NS	UINT64_C(3000000000)
 
-_Static_assert(CS_ENGINE_LINKS_MAX == TOTEM_LINKS_MAX, "engines see all links");
+static_assert(CS_ENGINE_LINKS_MAX == TOTEM_LINKS_MAX, "engines see all links");
 
 /* Ids that are made from addresses are 0 until these are known. */
 static uint32_t
@@ -35,7 +35,7 @@ static const struct totem_member *
 members(const struct engines *set, size_t *ret_count)
 {
 	*ret_count = 0;
-	return engines_have_no_ring(set) ? NULL : totem_members(set->config.totem, ret_count);
+	return engines_have_no_ring(set) ? nullptr : totem_members(set->config.totem, ret_count);
 }
 
 static bool
@@ -111,7 +111,7 @@ is_heard(const struct engines *set, uint32_t node_id, uint32_t link)
 	for (uint32_t i = 0; i < TOTEM_LINKS_MAX; i++) {
 		const struct net *net = links_net(set->config.links, i);
 
-		if (net != NULL && net_peer_counts(net, node_id).heard_ns > since_ns)
+		if (net != nullptr && net_peer_counts(net, node_id).heard_ns > since_ns)
 			heard |= 1u << i;
 	}
 	if (heard == 0 && since_ns == lately_ns)
@@ -127,7 +127,7 @@ state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
 
 	info->mtu = path.mtu;
 	info->round_trip_ns = path.round_trips.last_ns;
-	if (links_net(set->config.links, link) == NULL
+	if (links_net(set->config.links, link) == nullptr
 	    || totem_peer(set->config.totem, info->node_id).has_ended)
 		return;
 	if (info->node_id == set->config.config->node_id) {
@@ -153,21 +153,21 @@ static uint16_t
 address_fill(const struct engines *set, const struct config_node *node, uint32_t node_id,
     uint32_t link, char text[64])
 {
-	const struct links *links = engines_have_no_ring(set) ? NULL : set->config.links;
-	const struct net *net = links == NULL ? NULL : links_net(links, link);
+	const struct links *links = engines_have_no_ring(set) ? nullptr : set->config.links;
+	const struct net *net = links == nullptr ? nullptr : links_net(links, link);
 	struct net_address address = { .len = 0 };
 
-	if (net != NULL && node_id == set->config.config->node_id)
+	if (net != nullptr && node_id == set->config.config->node_id)
 		address = *net_local(net);
-	else if (set->config.own_address != NULL && node_id == set->config.config->node_id)
+	else if (set->config.own_address != nullptr && node_id == set->config.config->node_id)
 		address = set->config.own_address(set->config.host, link);
-	else if (links != NULL && !links_peer_address_on(links, link, node_id, &address))
+	else if (links != nullptr && !links_peer_address_on(links, link, node_id, &address))
 		address.len = 0;
 	if (address.len != 0) {
 		(void) net_address_text(&address, text, 64);
 		return resolve_port(&address);
 	}
-	if (node == NULL || !resolve_numeric(node->address[link], CONFIG_IP_64, &address))
+	if (node == nullptr || !resolve_numeric(node->address[link], CONFIG_IP_64, &address))
 		return 0;
 	(void) net_address_text(&address, text, 64);
 	return config_node_port(set->config.config, node, link);
@@ -178,7 +178,7 @@ listed(const struct config *config, uint32_t node_id)
 {
 	int index = config_node_index(config, node_id);
 
-	return index < 0 ? NULL : &config->nodes[index];
+	return index < 0 ? nullptr : &config->nodes[index];
 }
 
 /* The entry of the node list is given, because several nodes can have the id 0. */
@@ -188,7 +188,7 @@ link_info(const struct engines *set, const struct config_node *node, uint32_t no
 {
 	const uint32_t own_id = id_of(set->config.config->node_id);
 	struct cs_link_info info = { .node_id = node_id,
-	    .enabled = node == NULL || node->address[link][0] != '\0' };
+	    .enabled = node == nullptr || node->address[link][0] != '\0' };
 	const struct net_address *standby;
 
 	info.port = address_fill(set, node, node_id, link, info.address);
@@ -197,7 +197,7 @@ link_info(const struct engines *set, const struct config_node *node, uint32_t no
 	(void) address_fill(set, listed(set->config.config, own_id), own_id, link,
 	    info.local_address);
 	standby = links_peer_standby(set->config.links, link, node_id);
-	if (standby != NULL)
+	if (standby != nullptr)
 		(void) net_address_text(standby, info.local_address, sizeof info.local_address);
 	info.enabled = (info.enabled || info.address[0] != '\0')
 	    && !links_ignores(set->config.links, node_id);
@@ -225,7 +225,7 @@ host_node_link(const struct cs_host *host, size_t index, uint32_t link,
 		return -ENOENT;
 	if (link >= TOTEM_LINKS_MAX || !config_has_link(config, link))
 		return -ENODEV;
-	info = link_info(host->set, index < config->node_count ? &config->nodes[index] : NULL,
+	info = link_info(host->set, index < config->node_count ? &config->nodes[index] : nullptr,
 	    node_id, link);
 	memset(ret_info, 0, size);
 	memcpy(ret_info, &info, size < sizeof info ? size : sizeof info);
@@ -259,12 +259,13 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 {
 	const struct engines *set = host->set;
 	const struct config *config = set->config.config;
-	const struct config_node *node = index < config->node_count ? &config->nodes[index] : NULL;
+	const struct config_node *node = index < config->node_count
+	    ? &config->nodes[index] : nullptr;
 	struct cs_node_info info = { .link = CS_LINK_DOWN };
 
 	if (engines_node_at(set, index, &info.node_id) < 0)
 		return -ENOENT;
-	if (node != NULL)
+	if (node != nullptr)
 		(void) snprintf(info.name, sizeof info.name, "%s", node->name);
 	for (uint32_t link = 0; link < TOTEM_LINKS_MAX && info.address[0] == '\0'; link++) {
 		struct cs_link_info lowest;

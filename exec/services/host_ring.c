@@ -35,7 +35,7 @@ engines_expire(struct engines *set, uint64_t now_ns)
 			continue;
 		host->expire_ns = 0;
 		expired = true;
-		if (host->engine.expire == NULL)
+		if (host->engine.expire == nullptr)
 			continue;
 		engine_calling(host, CALL_EXPIRE);
 		host->engine.expire(host->instance);
@@ -156,9 +156,9 @@ engines_standing(struct engines *set)
 {
 	enum totem_quorum quorum = TOTEM_INQUORATE;
 
-	if (set->quorum.provider != NULL && set->quorum.quorate)
+	if (set->quorum.provider != nullptr && set->quorum.quorate)
 		quorum = TOTEM_QUORATE;
-	else if (set->quorum.provider == NULL && set->config.config->quorum_provider[0] == '\0')
+	else if (set->quorum.provider == nullptr && set->config.config->quorum_provider[0] == '\0')
 		quorum = TOTEM_NO_PROVIDER;
 	totem_standing(set->config.totem, set->config.config->config_version, quorum);
 	if (set->bypass != set->config.config->bypass)
@@ -219,18 +219,18 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 	memset(&set->quorum, 0, sizeof set->quorum);
 	memcpy(&set->quorum, quorum, size);
 	set->quorum.size = sizeof set->quorum;
-	if (quorum->provider != NULL) {
+	if (quorum->provider != nullptr) {
 		(void) snprintf(set->quorum_provider, sizeof set->quorum_provider, "%s",
 		    quorum->provider);
 		set->quorum.provider = set->quorum_provider;
 	}
 	if (!engines_have_no_ring(set) && set->quorum.voter_count <= CS_ENGINE_MEMBERS_MAX)
 		votes_tell(&set->config, &set->quorum);
-	if (host->is_provider != (quorum->provider != NULL)) {
+	if (host->is_provider != (quorum->provider != nullptr)) {
 		host->is_provider = !host->is_provider;
 		engines_spare_tell(set);
 	}
-	if (quorum->provider != NULL && (before.provider == NULL
+	if (quorum->provider != nullptr && (before.provider == nullptr
 	    || before.quorate != set->quorum.quorate || before.ring.seq != set->quorum.ring.seq))
 		record_event(&recorder_history, SITE_QUORUM, shell_now_ns(), 0, set->quorum.quorate,
 		    set->quorum.total_votes, set->quorum.quorum_votes);
@@ -254,7 +254,7 @@ quorum_tell(struct engines *set, bool all)
 	for (size_t i = 0; i < set->count; i++) {
 		const struct cs_engine *engine = &set->host[i]->engine;
 
-		if (engine->quorum == NULL || !(all || engine->sync_process == NULL
+		if (engine->quorum == nullptr || !(all || engine->sync_process == nullptr
 		    || (engine->flags & CS_ENGINE_ALWAYS) != 0))
 			continue;
 		engine_calling(set->host[i], CALL_QUORUM);
@@ -267,7 +267,7 @@ void
 engines_quorum(struct engines *set)
 {
 	set->quorum_is_new = false;
-	if (set->quorum.provider == NULL && !set->no_quorum_told) {
+	if (set->quorum.provider == nullptr && !set->no_quorum_told) {
 		set->no_quorum_told = true;
 		engines_log(set, "QUORUM", LOG_NOTICE, "No quorum provider is configured, so each "
 		    "part of a divided cluster continues; see votequorum(5).");
@@ -292,7 +292,7 @@ engines_quorum_look(struct engines *set)
 static bool
 engine_leave(struct cs_host *host)
 {
-	const int r = host->has_left || host->engine.leave == NULL ? 0
+	const int r = host->has_left || host->engine.leave == nullptr ? 0
 	    : host->engine.leave(host->instance);
 
 	if (r == -EAGAIN)

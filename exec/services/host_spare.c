@@ -21,7 +21,7 @@ const char *
 engines_bypass_refusal(const struct engines *set, uint32_t node_id)
 {
 	const struct config *config = set->config.config;
-	bool quorum_allows = set->quorum.provider == NULL && config->quorum_provider[0] == '\0';
+	bool quorum_allows = set->quorum.provider == nullptr && config->quorum_provider[0] == '\0';
 
 	if (config->bypass == 0)
 		return "the key totem.bypass says no";
@@ -32,7 +32,7 @@ engines_bypass_refusal(const struct engines *set, uint32_t node_id)
 			return host->spare.why;
 		quorum_allows |= host->is_provider && host->spare.was_set;
 	}
-	return quorum_allows ? NULL : "the quorum provider does not say which members it needs";
+	return quorum_allows ? nullptr : "the quorum provider does not say which members it needs";
 }
 
 void
@@ -45,7 +45,7 @@ engines_spare_tell(struct engines *set)
 		return;
 	set->bypass = set->config.config->bypass;
 	for (size_t i = 0; i < set->regular_config.member_count; i++)
-		if (engines_bypass_refusal(set, set->regular[i].node_id) == NULL)
+		if (engines_bypass_refusal(set, set->regular[i].node_id) == nullptr)
 			node_id[count++] = set->regular[i].node_id;
 	totem_spare_set(set->config.totem, node_id, count);
 }
@@ -55,10 +55,10 @@ host_spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, con
 {
 	struct host_spare *spare = &host->spare;
 
-	*spare = (struct host_spare) { .was_set = true, .is_limited = node_ids != NULL };
-	for (size_t i = 0; node_ids != NULL && i < count && i < TOTEM_NODES_MAX; i++)
+	*spare = (struct host_spare) { .was_set = true, .is_limited = node_ids != nullptr };
+	for (size_t i = 0; node_ids != nullptr && i < count && i < TOTEM_NODES_MAX; i++)
 		spare->node_id[spare->count++] = node_ids[i];
 	(void) snprintf(spare->why, sizeof spare->why, "%s",
-	    why != NULL ? why : "an engine forbids it");
+	    why != nullptr ? why : "an engine forbids it");
 	engines_spare_tell(host->set);
 }

@@ -25,11 +25,11 @@ host_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
 static int
 client_check(const struct cs_host *host, const struct cs_conn *client, const char *key)
 {
-	if (client == NULL)
+	if (client == nullptr)
 		return 0;
 	if (!host_conn_may_change(host, client))
 		return -EACCES;
-	return engines_have_no_ring(host->set) && config_change_row(key) != NULL ? -EAGAIN : 0;
+	return engines_have_no_ring(host->set) && config_change_row(key) != nullptr ? -EAGAIN : 0;
 }
 
 static int
@@ -40,7 +40,7 @@ host_set(struct cs_host *host, const struct cs_conn *client, const char *key,
 
 	if (r < 0)
 		return r;
-	return kv_set(store_of(host), client == NULL ? KV_DAEMON : KV_CLIENT, key, value);
+	return kv_set(store_of(host), client == nullptr ? KV_DAEMON : KV_CLIENT, key, value);
 }
 
 static int
@@ -50,7 +50,7 @@ host_remove(struct cs_host *host, const struct cs_conn *client, const char *key)
 
 	if (r < 0)
 		return r;
-	return kv_remove(store_of(host), client == NULL ? KV_DAEMON : KV_CLIENT, key);
+	return kv_remove(store_of(host), client == nullptr ? KV_DAEMON : KV_CLIENT, key);
 }
 
 static int

@@ -58,7 +58,7 @@ sync_transitional(struct sync *s)
 	s->blocked = false;
 	/* Late barriers of the old ring must not count for the next one. */
 	s->member_count = s->seen_count = 0;
-	s->ring = (struct totem_ring_id) { 0 };
+	s->ring = (struct totem_ring_id) {};
 	sync_check(s);
 }
 
@@ -130,7 +130,7 @@ engine_find(const struct sync_engine *engines, size_t count, uint16_t service_id
 		if (engines[i].service_id == service_id)
 			return &engines[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Whether the other node has other engines, or other versions of them.  `*ret_service` gets the
@@ -142,13 +142,13 @@ engines_differ(const struct sync *s, const struct sync_engine *theirs, size_t co
 	for (size_t i = 0; i < s->engine_count; i++) {
 		const struct sync_engine *e = engine_find(theirs, count, s->engines[i].service_id);
 
-		if (e == NULL || e->version != s->engines[i].version) {
+		if (e == nullptr || e->version != s->engines[i].version) {
 			*ret_service = s->engines[i].service_id;
 			return true;
 		}
 	}
 	for (size_t i = 0; i < count; i++) {
-		if (engine_find(s->engines, s->engine_count, theirs[i].service_id) == NULL) {
+		if (engine_find(s->engines, s->engine_count, theirs[i].service_id) == nullptr) {
 			*ret_service = theirs[i].service_id;
 			return true;
 		}
@@ -212,23 +212,23 @@ peer_find(const struct sync *s, uint32_t node_id)
 		if (s->members[i] == node_id && s->seen[i])
 			return &s->peers[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool
 sync_has_seen(const struct sync *s, uint32_t node_id)
 {
-	return peer_find(s, node_id) != NULL;
+	return peer_find(s, node_id) != nullptr;
 }
 
 uint16_t
 sync_version(const struct sync *s, uint32_t node_id, uint16_t service_id)
 {
 	const struct sync_peer *peer = peer_find(s, node_id);
-	const struct sync_engine *engine = peer == NULL ? NULL
+	const struct sync_engine *engine = peer == nullptr ? nullptr
 	    : engine_find(peer->engines, peer->count, service_id);
 
-	return engine == NULL ? 0 : engine->version;
+	return engine == nullptr ? 0 : engine->version;
 }
 
 static enum sync_do

@@ -21,7 +21,6 @@
  */
 #ifndef CORE_SYNC_H
 #define CORE_SYNC_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

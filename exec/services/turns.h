@@ -9,7 +9,6 @@
  */
 #ifndef SERVICES_TURNS_H
 #define SERVICES_TURNS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
  */
 #ifndef CORE_LATENCY_H
 #define CORE_LATENCY_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LATENCY_EACH		16u

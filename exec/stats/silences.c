@@ -46,7 +46,7 @@ void
 silences_add(struct silences *silences, enum silence_kind kind, struct silence silence)
 {
 	struct silence *first = week_now(silences) + kind * SILENCES_PLACES, *place = first;
-	struct silence *same = NULL;
+	struct silence *same = nullptr;
 	uint32_t longest_ms = 0;
 
 	cs_assert(kind < SILENCE_KINDS);
@@ -57,7 +57,7 @@ silences_add(struct silences *silences, enum silence_kind kind, struct silence s
 	}
 	silences->is_urgent |= silence.length_ms > URGENT_MS
 	    && (silence.length_ms > longest_ms || place->length_ms == 0);
-	if (same != NULL)
+	if (same != nullptr)
 		*same = (struct silence) { .end_ms = silence.end_ms,
 		    .length_ms = MAX(same->length_ms, silence.length_ms) };
 	else if (silence.length_ms > place->length_ms)

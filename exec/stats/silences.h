@@ -13,7 +13,6 @@
  */
 #ifndef CORE_SILENCES_H
 #define CORE_SILENCES_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

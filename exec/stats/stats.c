@@ -22,7 +22,7 @@ stats_of_ring(const struct stats *stats)
 {
 	static const struct totem_stats none;
 
-	return stats->from.totem == NULL ? &none : totem_stats(stats->from.totem);
+	return stats->from.totem == nullptr ? &none : totem_stats(stats->from.totem);
 }
 
 static uint64_t
@@ -39,7 +39,8 @@ net_count(const void *of, size_t at)
 {
 	const struct stats *stats = of;
 
-	return stats->from.totem == NULL ? 0 : stats_counter_at(links_stats(stats->from.links), at);
+	return stats->from.totem == nullptr
+	    ? 0 : stats_counter_at(links_stats(stats->from.links), at);
 }
 
 /* Other generations notice a failed member by the loss of the token, and monitoring counts failures
@@ -63,7 +64,7 @@ merge_looks(const void *of, size_t at)
 /* Returns words that follow "because", or "".  A refusal for a single member counts when that one
  * is sick. */
 static uint64_t
-bypass_off(const void *of, size_t at)
+bypass_off(const void *of, size_t)
 {
 	static const char *const reason[] = {
 		[TOTEM_BYPASS_READY] = "",
@@ -73,16 +74,15 @@ bypass_off(const void *of, size_t at)
 	};
 	const struct stats *stats = of;
 	const struct totem *totem = stats->from.totem;
-	const enum totem_bypass_state state = totem == NULL ? TOTEM_BYPASS_FEW
+	const enum totem_bypass_state state = totem == nullptr ? TOTEM_BYPASS_FEW
 	    : totem_bypass(totem).state;
-	const char *why = NULL;
+	const char *why = nullptr;
 
-	(void) at;
-	for (size_t i = 0; i < stats->member_count && why == NULL; i++)
+	for (size_t i = 0; i < stats->member_count && why == nullptr; i++)
 		if (state == TOTEM_BYPASS_REFUSED || (state == TOTEM_BYPASS_READY
 		    && totem_peer(totem, stats->members[i].node_id).health.verdict != TOTEM_SOUND))
 			why = stats->from.refusal(stats->from.host, stats->members[i].node_id);
-	return (uintptr_t) (why != NULL ? why : reason[state]);
+	return (uintptr_t) (why != nullptr ? why : reason[state]);
 }
 
 /* The values that are not simply a counter. */
@@ -115,7 +115,7 @@ derived_value(const void *of, size_t at)
 		.token_timeouts = COUNT(of, token_retransmit_tx) - COUNT(of, token_answer_tx),
 		.window_frames = ring->window_frames,
 		.window_limit = (uintptr_t) totem_limit_name(ring->limit),
-		.queue_room = stats->from.totem == NULL ? 0 : totem_app_room(stats->from.totem),
+		.queue_room = stats->from.totem == nullptr ? 0 : totem_app_room(stats->from.totem),
 	};
 
 	now.is_cut_off = now.gather_count > GATHER_COUNT_MAX;
@@ -123,11 +123,11 @@ derived_value(const void *of, size_t at)
 		now.dropped_count += COUNT(of, dropped[i]);
 	if (now.queue_room > 0 && now.queue_room <= TOTEM_APP_QUEUE_BYTES)
 		now.queue_used = TOTEM_APP_QUEUE_BYTES - now.queue_room;
-	if (stats->from.totem != NULL) {
+	if (stats->from.totem != nullptr) {
 		now.bypass_node = totem_bypass(stats->from.totem).node_id;
 		now.bypass_bytes = totem_bypass(stats->from.totem).backlog_bytes;
 	}
-	if (tokens != NULL) {
+	if (tokens != nullptr) {
 		now.token_work_ms = tokens->work_ns / TOKEN_WATCH_COUNT / MS_NS;
 		now.backlog_frames = (tokens->waiting_bytes / TOKEN_WATCH_COUNT
 		    + TOTEM_FRAME_BYTES_MIN / 2) / TOTEM_FRAME_BYTES_MIN;
@@ -136,22 +136,20 @@ derived_value(const void *of, size_t at)
 }
 
 static uint64_t
-overflow_count(const void *of, size_t at)
+overflow_count(const void *of, size_t)
 {
 	const struct stats *stats = of;
 
-	(void) at;
-	return stats->from.totem == NULL ? 0 : links_overflows(stats->from.links);
+	return stats->from.totem == nullptr ? 0 : links_overflows(stats->from.links);
 }
 
 static uint64_t
-token_age_ms(const void *of, size_t at)
+token_age_ms(const void *of, size_t)
 {
 	const struct stats *stats = of;
 	uint64_t last_ns = stats_of_ring(stats)->token_last_ns;
 	uint64_t now_ns = shell_now_ns();
 
-	(void) at;
 	return last_ns == 0 || now_ns < last_ns ? 0 : (now_ns - last_ns) / MS_NS;
 }
 
@@ -277,9 +275,9 @@ static const struct stats_row pause_rows[] = {
 
 /* The value of these keys can only be written. */
 static const struct stats_row clear_rows[] = {
-	{ "all", CS_VALUE_NONE, NULL, 0 }, { "ipc", CS_VALUE_NONE, NULL, 0 },
-	{ "knet", CS_VALUE_NONE, NULL, 0 }, { "schedmiss", CS_VALUE_NONE, NULL, 0 },
-	{ "totem", CS_VALUE_NONE, NULL, 0 },
+	{ "all", CS_VALUE_NONE, nullptr, 0 }, { "ipc", CS_VALUE_NONE, nullptr, 0 },
+	{ "knet", CS_VALUE_NONE, nullptr, 0 }, { "schedmiss", CS_VALUE_NONE, nullptr, 0 },
+	{ "totem", CS_VALUE_NONE, nullptr, 0 },
 };
 
 /* --- the provider --- */
@@ -300,7 +298,7 @@ range_get(void *instance, const char *key, struct cs_value *ret_value)
 	const struct stats_row *row = stats_row_find(range->rows, row_count(range),
 	    key + strlen(range->prefix));
 
-	if (row == NULL)
+	if (row == nullptr)
 		return -ENOENT;
 	*ret_value = stats_row_value(range->stats, row, range->stats);
 	return 0;
@@ -315,7 +313,7 @@ range_next(void *instance, const char *after, const char **ret_key, struct cs_va
 	const struct stats_row *row = stats_row_after(range->rows, row_count(range),
 	    strncmp(after, range->prefix, len) == 0 ? after + len : "");
 
-	if (row == NULL)
+	if (row == nullptr)
 		return -ENOENT;
 	(void) snprintf(stats->key, sizeof stats->key, "%s%s", range->prefix, row->name);
 	*ret_key = stats->key;
@@ -324,15 +322,14 @@ range_next(void *instance, const char *after, const char **ret_key, struct cs_va
 }
 
 static int
-clear(void *instance, const char *key, const struct cs_value *value)
+clear(void *instance, const char *key, const struct cs_value *)
 {
 	const struct stats_range *range = instance;
 	struct stats *stats = range->stats;
 	const char *what = key + strlen(range->prefix);
 	bool all = strcmp(what, "all") == 0;
 
-	(void) value;
-	if (stats_row_find(clear_rows, range->count, what) == NULL)
+	if (stats_row_find(clear_rows, range->count, what) == nullptr)
 		return -ENOTSUP;
 	if (all || strcmp(what, "totem") == 0) {
 		stats->totem_base = *stats_of_ring(stats);
@@ -379,7 +376,7 @@ stats_new(const struct stats_sources *sources, struct stats **ret_stats)
 	struct stats *stats = calloc(1, sizeof *stats);
 	int r = 0;
 
-	if (stats == NULL)
+	if (stats == nullptr)
 		return -ENOMEM;
 	stats->from = *sources;
 	stats->totem_base_ns = shell_now_ns();
@@ -409,14 +406,14 @@ stats_sources_set(struct stats *stats, const struct stats_sources *sources)
 struct stats *
 stats_free(struct stats *stats)
 {
-	if (stats == NULL)
-		return NULL;
+	if (stats == nullptr)
+		return nullptr;
 	for (size_t i = 0; i < stats->range_count; i++)
 		kv_disown(stats->from.store, &stats->ranges[i].owner);
 	stats_clients_free(stats);
 	kv_disown(stats->from.store, &stats->link_owner);
 	free(stats);
-	return NULL;
+	return nullptr;
 }
 
 void

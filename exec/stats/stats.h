@@ -14,7 +14,6 @@
  */
 #ifndef CORE_STATS_H
 #define CORE_STATS_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <corosync/engine/engine.h>

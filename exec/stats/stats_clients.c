@@ -71,7 +71,7 @@ total(const void *of, size_t at)
 	uint64_t sum = 0;
 
 	for (size_t i = 0; stats->from.server(stats->from.host, i, &server) == 0; i++) {
-		if (server != NULL)
+		if (server != nullptr)
 			sum += stats_counter_at(ipc_server_stats(server), at);
 	}
 	return at == offsetof(struct ipc_stats, closed) ? sum - stats->closed_base : sum;
@@ -81,7 +81,7 @@ total(const void *of, size_t at)
 	{ name, CS_VALUE_UINT64, count_of, offsetof(struct ipc_conn_stats, member) }
 #define DERIVED(name, type, member) \
 	{ name, type, derived_value, offsetof(struct derived, member) }
-#define TEXT(name)	{ name, CS_VALUE_STRING, NULL, 0 }	/* of the program */
+#define TEXT(name)	{ name, CS_VALUE_STRING, nullptr, 0 }	/* of the program */
 
 static const struct stats_row rows_3[] = {
 	COUNT("dispatched", events),
@@ -162,13 +162,13 @@ client_find(const struct stats *stats, enum generation generation, const char *k
 	char prefix[CS_STORE_KEY_MAX + 1];
 	const struct map_entry *entry;
 
-	if (dot == NULL || (size_t) (dot - key) + 1 >= sizeof prefix)
-		return NULL;
+	if (dot == nullptr || (size_t) (dot - key) + 1 >= sizeof prefix)
+		return nullptr;
 	*ret_name = dot + 1;
 	memcpy(prefix, key, (size_t) (dot + 1 - key));
 	prefix[dot + 1 - key] = '\0';
 	entry = map_find(&stats->clients[generation], prefix);
-	return entry == NULL ? NULL : client_of(entry, generation);
+	return entry == nullptr ? nullptr : client_of(entry, generation);
 }
 
 static int
@@ -182,14 +182,14 @@ clients_get(void *instance, const char *key, struct cs_value *ret_value)
 	const struct client *client;
 	const char *name;
 
-	if (row != NULL) {
+	if (row != nullptr) {
 		*ret_value = stats_row_value(stats, row, stats);
 		return 0;
 	}
 	client = client_find(stats, generation, key, &name);
-	if (client != NULL)
+	if (client != nullptr)
 		row = stats_row_find(rows[generation].rows, rows[generation].count, name);
-	if (row == NULL)
+	if (row == nullptr)
 		return -ENOENT;
 	*ret_value = client_value(stats, client, row);
 	return 0;
@@ -204,12 +204,12 @@ client_next(struct stats *stats, enum generation generation, const char *after,
 	const struct client *client = client_find(stats, generation, after, &name);
 	const struct map_entry *entry;
 
-	*ret_row = client == NULL ? NULL
+	*ret_row = client == nullptr ? nullptr
 	    : stats_row_after(rows[generation].rows, rows[generation].count, name);
-	if (*ret_row == NULL) {
+	if (*ret_row == nullptr) {
 		entry = map_after(&stats->clients[generation], after, /* equal= */ true);
-		if (entry == NULL)
-			return NULL;
+		if (entry == nullptr)
+			return nullptr;
 		client = client_of(entry, generation);
 		*ret_row = &rows[generation].rows[0];
 	}
@@ -230,10 +230,10 @@ clients_next(void *instance, const char *after, const char **ret_key, struct cs_
 	    strncmp(after, common, len) == 0 ? after + len : ""), *row;
 	const struct client *client = client_next(stats, generation, after, &row);
 
-	if (sum != NULL && (client == NULL || strcmp(sum->name, stats->key + len) < 0)) {
+	if (sum != nullptr && (client == nullptr || strcmp(sum->name, stats->key + len) < 0)) {
 		(void) snprintf(stats->key, sizeof stats->key, "%s%s", common, sum->name);
 		*ret_value = stats_row_value(stats, sum, stats);
-	} else if (client != NULL) {
+	} else if (client != nullptr) {
 		*ret_value = client_value(stats, client, row);
 	} else {
 		return -ENOENT;
@@ -294,7 +294,7 @@ prefixes_make(struct client *client, uint64_t number)
 	    common_prefix[STATS_1], client->name, pid, number);
 	for (size_t i = 0; client->name[i] != '\0'; i++) {
 		if (strchr("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-",
-		    at[i]) == NULL)
+		    at[i]) == nullptr)
 			at[i] = '_';
 	}
 }
@@ -305,7 +305,7 @@ stats_client_add(struct stats *stats, uint16_t service_id, struct ipc_conn *conn
 	struct client *client = calloc(1, sizeof *client);
 	int r;
 
-	if (client == NULL)
+	if (client == nullptr)
 		return -ENOMEM;
 	client->service_id = service_id;
 	client->conn = conn;
@@ -334,9 +334,9 @@ stats_client_remove(struct stats *stats, struct ipc_conn *conn)
 {
 	struct client *client = ipc_conn_entry(conn);
 
-	if (client == NULL)
+	if (client == nullptr)
 		return;
-	ipc_conn_entry_set(conn, NULL);
+	ipc_conn_entry_set(conn, nullptr);
 	client_tell(stats, client, /* gone= */ true);
 	map_remove(&stats->clients[STATS_3], &client->entry[STATS_3]);
 	map_remove(&stats->clients[STATS_1], &client->entry[STATS_1]);
@@ -350,7 +350,7 @@ stats_clients_clear(struct stats *stats)
 
 	stats->closed_base = 0;
 	stats->closed_base = total(stats, offsetof(struct ipc_stats, closed));
-	for (; entry != NULL; entry = map_after(&stats->clients[STATS_3], entry->key, false))
+	for (; entry != nullptr; entry = map_after(&stats->clients[STATS_3], entry->key, false))
 		ipc_conn_stats_clear(client_of(entry, STATS_3)->conn);
 }
 

@@ -12,7 +12,7 @@ counter(const void *of, size_t at)
 {
 	const struct stats *stats = of;
 
-	if (stats->from.latency == NULL)
+	if (stats->from.latency == nullptr)
 		return 0;
 	return stats_counter_at(stats->from.latency, at)
 	    - stats_counter_at(&stats->latency_base, at);
@@ -27,7 +27,7 @@ sum_us(const void *of, size_t at)
 #define BUCKET(n, name) \
 	{ name, CS_VALUE_UINT64, counter, offsetof(struct latency, bucket[n]) }
 
-_Static_assert(LATENCY_BUCKETS == 26, "each bucket has a row");
+static_assert(LATENCY_BUCKETS == 26, "each bucket has a row");
 static const struct stats_row rows[] = {
 	BUCKET(25, "longer"),
 	{ "samples", CS_VALUE_UINT64, counter, offsetof(struct latency, count) },
@@ -68,6 +68,6 @@ stats_latency_provide(struct stats *stats)
 void
 stats_latency_clear(struct stats *stats)
 {
-	if (stats->from.latency != NULL)
+	if (stats->from.latency != nullptr)
 		stats->latency_base = *stats->from.latency;
 }

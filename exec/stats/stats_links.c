@@ -83,7 +83,7 @@ node_entry(struct stats *stats, uint32_t node_id)
 			return node;
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -91,7 +91,7 @@ stats_link_changed(struct stats *stats, uint32_t node_id, bool up)
 {
 	struct stats_node *node = node_entry(stats, node_id);
 
-	if (node != NULL)
+	if (node != nullptr)
 		*(up ? &node->joins : &node->leaves) += 1;
 }
 
@@ -103,7 +103,7 @@ counts_get(const struct stats *stats, struct place place, const struct totem_pat
 	const struct net *net = links_net(stats->from.links, place.link);
 	struct net_peer_counts counts = { .tx_packets = 0 };
 
-	if (net != NULL)
+	if (net != nullptr)
 		counts = net_peer_counts(net, place.node_id);
 	count[STATS_TX_PACKETS] = counts.tx_packets;
 	count[STATS_TX_BYTES] = counts.tx_bytes;
@@ -120,13 +120,14 @@ stats_links_clear(struct stats *stats)
 	struct place place;
 
 	memset(stats->nodes, 0, sizeof stats->nodes);
-	if (stats->from.totem == NULL)
+	if (stats->from.totem == nullptr)
 		return;
 	totem_round_trips_clear(stats->from.totem);
 	for (size_t i = 0; stats->from.node(stats->from.host, i, &place.node_id) == 0; i++) {
 		struct stats_node *node = node_entry(stats, place.node_id);
 
-		for (place.link = 0; node != NULL && place.link < TOTEM_LINKS_MAX; place.link++) {
+		for (place.link = 0; node != nullptr && place.link < TOTEM_LINKS_MAX;
+		    place.link++) {
 			const struct totem_path path = totem_path(stats->from.totem, place.node_id,
 			    place.link);
 
@@ -151,7 +152,7 @@ measures_fill(struct stats *stats, struct place place, struct link *link)
 	link->bridge = peer.bridge;
 	link->sick = peer.health.verdict;
 	counts_get(stats, place, &path, link->count);
-	if (node == NULL)
+	if (node == nullptr)
 		return;
 	for (size_t i = 0; i < STATS_LINK_COUNT; i++) {
 		uint64_t *base = &node->base[place.link][i];
@@ -173,7 +174,7 @@ link_value(struct stats *stats, const struct stats_row *row, struct place place)
 	    .rx_connected = info.rx_connected, .enabled = info.enabled, .in_use = info.in_use,
 	    .loss_permille = info.loss_permille, .mtu = info.mtu };
 
-	if (stats->from.totem != NULL)
+	if (stats->from.totem != nullptr)
 		measures_fill(stats, place, &link);
 	return stats_row_value(stats, row, &link);
 }
@@ -195,20 +196,20 @@ key_split(const struct stats *stats, const char *key, struct place *ret_place)
 	uint32_t node_id;
 
 	if (strncmp(key, PREFIX, strlen(PREFIX)) != 0)
-		return NULL;
+		return nullptr;
 	ret_place->node_id = (uint32_t) strtoul(key + strlen(PREFIX), &end, 10);
 	if (strncmp(end, LINK, strlen(LINK)) != 0)
-		return NULL;
+		return nullptr;
 	ret_place->link = (uint32_t) (end[strlen(LINK)] - '0');
 	key_make(start, *ret_place, "");
 	if (ret_place->link >= TOTEM_LINKS_MAX || strncmp(key, start, strlen(start)) != 0
 	    || !config_has_link(stats->from.config, ret_place->link))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; stats->from.node(stats->from.host, i, &node_id) == 0; i++) {
 		if (node_id == ret_place->node_id)
 			return key + strlen(start);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Moves on to the first link of the node that has a key after `after`, which is then in `last`. */
@@ -250,9 +251,9 @@ link_get(void *instance, const char *key, struct cs_value *ret_value)
 	struct stats *stats = instance;
 	struct place place;
 	const char *name = key_split(stats, key, &place);
-	const struct stats_row *row = name == NULL ? NULL : stats_row_find(rows, ROWS, name);
+	const struct stats_row *row = name == nullptr ? nullptr : stats_row_find(rows, ROWS, name);
 
-	if (row == NULL)
+	if (row == nullptr)
 		return -ENOENT;
 	*ret_value = link_value(stats, row, place);
 	return 0;
@@ -265,12 +266,12 @@ link_next(void *instance, const char *after, const char **ret_key, struct cs_val
 	char last[CS_STORE_KEY_MAX + 1];
 	struct place place;
 	const char *name = key_split(stats, after, &place);
-	const struct stats_row *row = name == NULL ? NULL : stats_row_after(rows, ROWS, name);
+	const struct stats_row *row = name == nullptr ? nullptr : stats_row_after(rows, ROWS, name);
 
-	if (row == NULL && !(name != NULL && link_after(stats, after, &place, last))
+	if (row == nullptr && !(name != nullptr && link_after(stats, after, &place, last))
 	    && !place_after(stats, after, &place))
 		return -ENOENT;
-	if (row == NULL)
+	if (row == nullptr)
 		row = &rows[0];
 	key_make(stats->key, place, row->name);
 	*ret_key = stats->key;

@@ -98,7 +98,7 @@ members_forget(struct stats *stats)
 		const char *found;
 
 		while (kv_next(store, prefixes[i], key, &found, &value) == 0) {
-			uint32_t node_id = (uint32_t) strtoul(found + strlen(prefixes[i]), NULL,
+			uint32_t node_id = (uint32_t) strtoul(found + strlen(prefixes[i]), nullptr,
 			    10);
 
 			(void) snprintf(key, sizeof key, "%s", found);

@@ -13,7 +13,7 @@ stats_row_after(const struct stats_row *rows, size_t count, const char *after)
 		if (strcmp(rows[i].name, after) > 0)
 			return &rows[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 const struct stats_row *
@@ -23,7 +23,7 @@ stats_row_find(const struct stats_row *rows, size_t count, const char *name)
 		if (strcmp(rows[i].name, name) == 0)
 			return &rows[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 uint64_t

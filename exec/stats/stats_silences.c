@@ -80,9 +80,8 @@ silences_next(void *silences, const char *after, const char **ret_key, struct cs
 }
 
 static int
-silences_set(void *silences, const char *key, const struct cs_value *value)
+silences_set(void *silences, const char *key, const struct cs_value *)
 {
-	(void) value;
 	if (strcmp(key, PREFIX "clear") != 0)
 		return -EACCES;
 	silences_clear(silences);

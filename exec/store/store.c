@@ -53,7 +53,7 @@ entry_of(struct map_entry *entry)
 static struct kv_value *
 kv_value_use(struct kv_value *value)
 {
-	if (value != NULL)
+	if (value != nullptr)
 		value->users++;
 	return value;
 }
@@ -61,7 +61,7 @@ kv_value_use(struct kv_value *value)
 void
 kv_value_release(struct kv_value *value)
 {
-	if (value != NULL && --value->users == 0)
+	if (value != nullptr && --value->users == 0)
 		free(value);
 }
 
@@ -77,7 +77,7 @@ static bool
 value_is_valid(const struct cs_value *value, size_t *ret_len)
 {
 	*ret_len = value->len;
-	if (value->len > CS_STORE_VALUE_MAX || (value->data == NULL && value->len > 0))
+	if (value->len > CS_STORE_VALUE_MAX || (value->data == nullptr && value->len > 0))
 		return false;
 	if (value->type == CS_VALUE_STRING) {
 		*ret_len = value->len == 0 ? 1 : strnlen(value->data, value->len) + 1;
@@ -98,7 +98,7 @@ value_new(const struct cs_value *from, struct kv_value **ret_value)
 	if (!value_is_valid(from, &len))
 		return -EINVAL;
 	value = malloc(sizeof *value + len);
-	if (value == NULL)
+	if (value == nullptr)
 		return -ENOMEM;
 	*value = (struct kv_value) { .users = 1, .type = from->type, .len = len };
 	given = len < from->len ? len : from->len;
@@ -119,7 +119,7 @@ value_is_equal(const struct kv_value *a, const struct kv_value *b)
 struct cs_value
 kv_value_lend(const struct kv_value *value)
 {
-	return value == NULL ? (struct cs_value) { CS_VALUE_NONE, "", 0 }
+	return value == nullptr ? (struct cs_value) { CS_VALUE_NONE, "", 0 }
 	    : (struct cs_value) { value->type, value->data, value->len };
 }
 
@@ -156,7 +156,7 @@ range_find(const struct kv *store, const char *key)
 	for (size_t i = 0; i < store->range_count; i++)
 		if (text_starts(key, store->ranges[i].prefix))
 			return &store->ranges[i];
-	return NULL;
+	return nullptr;
 }
 
 /* The bytes that a key counts towards the limit of clients. */
@@ -180,7 +180,7 @@ change_queue(struct kv *store, const char *key, uint32_t event, struct kv_value 
 
 	/* The name only: values can be secrets. */
 	recorder_text(value[1] != 0 ? SITE_KEY_OF_CLIENT : SITE_KEY, 0, value, key, strlen(key));
-	if (r < 0 || pending == NULL)
+	if (r < 0 || pending == nullptr)
 		return r;
 	pending->old_value = kv_value_use(old_value);
 	pending->new_value = kv_value_use(new_value);
@@ -203,13 +203,13 @@ entry_add(struct kv *store, const char *key, struct kv_value *value, size_t clie
 	struct kv_entry *entry = malloc(sizeof *entry + size);
 	int r;
 
-	if (entry == NULL)
+	if (entry == nullptr)
 		return -ENOMEM;
 	*entry = (struct kv_entry) { .entry.key = entry->key };
 	memcpy(entry->key, key, size);
 	r = map_add(&store->map, &entry->entry);
 	if (r == 0) {
-		r = change_queue(store, key, CS_STORE_ADD, NULL, value);
+		r = change_queue(store, key, CS_STORE_ADD, nullptr, value);
 		if (r < 0)
 			map_remove(&store->map, &entry->entry);
 	}
@@ -261,7 +261,7 @@ static int
 computed_set(const struct kv_range *range, enum kv_writer writer, const char *key,
     const struct cs_value *value)
 {
-	if (writer == KV_DAEMON || range->provider->set == NULL)
+	if (writer == KV_DAEMON || range->provider->set == nullptr)
 		return -EACCES;
 	return range->provider->set(range->owner->instance, key, value);
 }
@@ -279,8 +279,8 @@ kv_set(struct kv *store, enum kv_writer writer, const char *key,
 	if (!key_is_valid(key))
 		return -ENAMETOOLONG;
 	present = map_find(&store->map, key);
-	range = present == NULL ? range_find(store, key) : NULL;
-	if (range != NULL && (writer == KV_CLIENT || is_computed(range, key)))
+	range = present == nullptr ? range_find(store, key) : nullptr;
+	if (range != nullptr && (writer == KV_CLIENT || is_computed(range, key)))
 		return computed_set(range, writer, key, from);
 	/* With a value that has no type, a client asks whether it may remove the key. */
 	if (writer == KV_CLIENT
@@ -291,14 +291,14 @@ kv_set(struct kv *store, enum kv_writer writer, const char *key,
 		return r;
 	if (writer == KV_CLIENT) {
 		client_bytes = cost(key, value);
-		present_bytes = present == NULL ? 0 : entry_of(present)->client_bytes;
+		present_bytes = present == nullptr ? 0 : entry_of(present)->client_bytes;
 		if (store->stats.client_bytes - present_bytes + client_bytes
 		    > store->client_bytes_max) {
 			kv_value_release(value);
 			return -ENOSPC;
 		}
 	}
-	r = present == NULL ? entry_add(store, key, value, client_bytes)
+	r = present == nullptr ? entry_add(store, key, value, client_bytes)
 	    : entry_replace(store, entry_of(present), value, client_bytes);
 	kv_value_release(value);
 	return r;
@@ -311,12 +311,12 @@ kv_remove(struct kv *store, enum kv_writer writer, const char *key)
 	struct kv_entry *entry;
 	int r;
 
-	if (present == NULL)
-		return range_find(store, key) == NULL ? -ENOENT : -EACCES;
+	if (present == nullptr)
+		return range_find(store, key) == nullptr ? -ENOENT : -EACCES;
 	if (writer == KV_CLIENT && is_protected(store, key, /* removing= */ true))
 		return -EACCES;
 	entry = entry_of(present);
-	r = change_queue(store, key, CS_STORE_DELETE, entry->value, NULL);
+	r = change_queue(store, key, CS_STORE_DELETE, entry->value, nullptr);
 	if (r < 0)
 		return r;
 	entry_charge(store, entry, 0);
@@ -331,7 +331,7 @@ kv_remove_all(struct kv *store, const char *prefix)
 {
 	struct map_entry *entry = map_after(&store->map, prefix, /* equal= */ true);
 
-	while (entry != NULL && text_starts(entry->key, prefix)) {
+	while (entry != nullptr && text_starts(entry->key, prefix)) {
 		char key[CS_STORE_KEY_MAX + 1];
 
 		memcpy(key, entry->key, strlen(entry->key) + 1);
@@ -348,12 +348,12 @@ kv_get(struct kv *store, const char *key, struct cs_value *ret_value)
 	const struct kv_range *range;
 	struct map_entry *entry = map_find(&store->map, key);
 
-	if (entry != NULL) {
+	if (entry != nullptr) {
 		*ret_value = kv_value_lend(entry_of(entry)->value);
 		return 0;
 	}
 	range = range_find(store, key);
-	return range == NULL ? -ENOENT : computed_get(range, key, ret_value);
+	return range == nullptr ? -ENOENT : computed_get(range, key, ret_value);
 }
 
 /* Writes a text that is less than `prefix`, and greater than all keys before it.  No key contains a
@@ -383,7 +383,7 @@ range_next(const struct kv_range *range, const char *prefix, const char *after,
 
 	if (range->owner->starting || !text_starts(narrow, prefix)
 	    || !text_starts(narrow, range->prefix)
-	    || (limit != NULL && strcmp(limit, narrow) < 0)
+	    || (limit != nullptr && strcmp(limit, narrow) < 0)
 	    || (strcmp(after, narrow) > 0 && !text_starts(after, narrow)))
 		return false;
 	if (strcmp(after, narrow) < 0) {
@@ -391,7 +391,7 @@ range_next(const struct kv_range *range, const char *prefix, const char *after,
 		after = start;
 	}
 	if (range->provider->next(range->owner->instance, after, &key, &value) < 0
-	    || !text_starts(key, prefix) || (limit != NULL && strcmp(limit, key) < 0))
+	    || !text_starts(key, prefix) || (limit != nullptr && strcmp(limit, key) < 0))
 		return false;
 	*ret_key = key;
 	*ret_value = value;
@@ -404,16 +404,16 @@ kv_next(struct kv *store, const char *prefix, const char *after, const char **re
 {
 	bool begun = strcmp(after, prefix) >= 0 && after[0] != '\0';
 	struct map_entry *entry = map_after(&store->map, begun ? after : prefix, !begun);
-	const char *key = NULL;
+	const char *key = nullptr;
 
-	if (entry != NULL && text_starts(entry->key, prefix)) {
+	if (entry != nullptr && text_starts(entry->key, prefix)) {
 		key = entry->key;
 		*ret_value = kv_value_lend(entry_of(entry)->value);
 	}
 	for (size_t i = 0; i < store->range_count; i++)
 		if (range_next(&store->ranges[i], prefix, after, key, &key, ret_value))
 			break;
-	if (key == NULL)
+	if (key == nullptr)
 		return -ENOENT;
 	/* `after` may point to the key that the last call returned */
 	memmove(store->next_key, key, strlen(key) + 1);
@@ -463,7 +463,7 @@ kv_provide(struct kv *store, struct kv_owner *owner, const char *prefix,
 
 	if (strlen(prefix) > CS_STORE_KEY_MAX || prefix[0] == '\0')
 		return -EINVAL;
-	if (entry != NULL && text_starts(entry->key, prefix))
+	if (entry != nullptr && text_starts(entry->key, prefix))
 		return -EEXIST;
 	for (size_t i = 0; i < store->range_count; i++)
 		if (text_starts(store->ranges[i].prefix, prefix)
@@ -495,7 +495,7 @@ kv_appeared(struct kv *store, const char *key, const struct cs_value *from, bool
 	if (!tracks_has(&store->tracks, key, event) || value_new(from, &value) < 0)
 		return;
 	/* Without memory the trackers miss an event, as they do when they are too slow. */
-	(void) change_queue(store, key, event, gone ? value : NULL, gone ? NULL : value);
+	(void) change_queue(store, key, event, gone ? value : nullptr, gone ? nullptr : value);
 	kv_value_release(value);
 }
 
@@ -546,8 +546,8 @@ kv_new(size_t client_bytes_max)
 {
 	struct kv *store = calloc(1, sizeof *store);
 
-	if (store == NULL)
-		return NULL;
+	if (store == nullptr)
+		return nullptr;
 	store->client_bytes_max = client_bytes_max;
 	tracks_init(&store->tracks);
 	return store;
@@ -558,14 +558,14 @@ kv_free(struct kv *store)
 {
 	struct map_entry *entry;
 
-	if (store == NULL)
-		return NULL;
+	if (store == nullptr)
+		return nullptr;
 	tracks_done(&store->tracks);
-	while ((entry = map_after(&store->map, "", /* equal= */ true)) != NULL) {
+	while ((entry = map_after(&store->map, "", /* equal= */ true)) != nullptr) {
 		map_remove(&store->map, entry);
 		kv_value_release(entry_of(entry)->value);
 		free(entry_of(entry));
 	}
 	free(store);
-	return NULL;
+	return nullptr;
 }

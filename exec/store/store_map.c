@@ -10,7 +10,7 @@
 
 #define MAP_ENTRY	UINT16_MAX
 
-_Static_assert(MAP_KEY_MAX < MAP_ENTRY, "a branch can name every byte of a key");
+static_assert(MAP_KEY_MAX < MAP_ENTRY, "a branch can name every byte of a key");
 
 struct map_branch {
 	struct map_node node;
@@ -95,23 +95,23 @@ map_find(const struct map *map, const char *key)
 {
 	struct map_entry *entry;
 
-	if (map->root == NULL)
-		return NULL;
+	if (map->root == nullptr)
+		return nullptr;
 	entry = nearest(map, key, strlen(key));
-	return strcmp(entry->key, key) == 0 ? entry : NULL;
+	return strcmp(entry->key, key) == 0 ? entry : nullptr;
 }
 
 struct map_entry *
 map_after(const struct map *map, const char *key, bool equal)
 {
-	struct map_node *node = map->root, *greater = NULL;
+	struct map_node *node = map->root, *greater = nullptr;
 	struct map_node bit = { .at = MAP_ENTRY };
 	struct map_entry *entry;
 	size_t len = strlen(key);
 	bool differs;
 
-	if (node == NULL)
-		return NULL;
+	if (node == nullptr)
+		return nullptr;
 	entry = nearest(map, key, len);
 	differs = difference(key, entry->key, &bit);
 	if (!differs && equal)
@@ -128,7 +128,7 @@ map_after(const struct map *map, const char *key, bool equal)
 	/* All keys below this node differ from `key` in the same bit. */
 	if (differs && side(&bit, key, len) == 0)
 		greater = node;
-	return greater == NULL ? NULL : first_below(greater);
+	return greater == nullptr ? nullptr : first_below(greater);
 }
 
 int
@@ -142,7 +142,7 @@ map_add(struct map *map, struct map_entry *entry)
 
 	cs_assert(len <= MAP_KEY_MAX);
 	entry->node = (struct map_node) { .at = MAP_ENTRY };
-	if (map->root == NULL) {
+	if (map->root == nullptr) {
 		map->root = &entry->node;
 		map->count = 1;
 		return 0;
@@ -150,7 +150,7 @@ map_add(struct map *map, struct map_entry *entry)
 	differs = difference(entry->key, nearest(map, entry->key, len)->key, &bit);
 	cs_assert(differs);
 	branch = malloc(sizeof *branch);
-	if (branch == NULL)
+	if (branch == nullptr)
 		return -ENOMEM;
 	while (is_before(*at, &bit))
 		at = &branch_of(*at)->child[side(*at, entry->key, len)];
@@ -166,7 +166,7 @@ map_add(struct map *map, struct map_entry *entry)
 void
 map_remove(struct map *map, struct map_entry *entry)
 {
-	struct map_node **at = &map->root, **above = NULL;
+	struct map_node **at = &map->root, **above = nullptr;
 	size_t len = strlen(entry->key);
 	struct map_branch *branch;
 	unsigned int to = 0;
@@ -178,8 +178,8 @@ map_remove(struct map *map, struct map_entry *entry)
 	}
 	cs_assert(*at == &entry->node);
 	map->count--;
-	if (above == NULL) {
-		map->root = NULL;
+	if (above == nullptr) {
+		map->root = nullptr;
 		return;
 	}
 	/* The other side replaces the branch. */

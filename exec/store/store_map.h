@@ -10,7 +10,6 @@
  */
 #ifndef CORE_STORE_MAP_H
 #define CORE_STORE_MAP_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

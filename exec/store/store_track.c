@@ -42,12 +42,12 @@ tracks_done(struct kv_tracks *tracks)
 	struct kv_pending *pending;
 	struct kv_tracker *tracker;
 
-	while ((pending = STAILQ_FIRST(&tracks->pending)) != NULL) {
+	while ((pending = STAILQ_FIRST(&tracks->pending)) != nullptr) {
 		STAILQ_REMOVE_HEAD(&tracks->pending, link);
 		pending_free(pending);
 	}
 	for (size_t i = 0; i < TRACK_BUCKETS; i++)
-		while ((tracker = TAILQ_FIRST(&tracks->bucket[i])) != NULL) {
+		while ((tracker = TAILQ_FIRST(&tracks->bucket[i])) != nullptr) {
 			TAILQ_REMOVE(&tracks->bucket[i], tracker, link);
 			free(tracker);
 		}
@@ -62,13 +62,13 @@ tracks_add(struct kv_tracks *tracks, struct kv_owner *owner, const char *key,
 	struct kv_tracker *tracker;
 	struct kv_bucket *bucket;
 
-	if (owner->changed == NULL || len > CS_STORE_KEY_MAX || (events & ~FLAGS_KNOWN) != 0
+	if (owner->changed == nullptr || len > CS_STORE_KEY_MAX || (events & ~FLAGS_KNOWN) != 0
 	    || (events & CS_STORE_ALL_EVENTS) == 0)
 		return -EINVAL;
 	if (tracks->count == KV_TRACKERS_MAX)
 		return -ENOSPC;
 	tracker = malloc(sizeof *tracker + len + 1);
-	if (tracker == NULL)
+	if (tracker == nullptr)
 		return -ENOMEM;
 	for (size_t i = 0; i < len; i++)
 		hash = hash32_add(hash, key[i]);
@@ -91,7 +91,7 @@ tracker_end(struct kv_tracks *tracks, struct kv_tracker *tracker)
 	tracks->length_count[tracker->len]--;
 	tracks->count--;
 	if (tracks->reporting) {
-		tracker->owner = NULL;
+		tracker->owner = nullptr;
 		tracks->ended = true;
 		return;
 	}
@@ -118,7 +118,8 @@ tracks_disown(struct kv_tracks *tracks, const struct kv_owner *owner)
 	struct kv_tracker *tracker, *next;
 
 	for (size_t i = 0; i < TRACK_BUCKETS; i++)
-		for (tracker = TAILQ_FIRST(&tracks->bucket[i]); tracker != NULL; tracker = next) {
+		for (tracker = TAILQ_FIRST(&tracks->bucket[i]); tracker != nullptr;
+		    tracker = next) {
 			next = TAILQ_NEXT(tracker, link);
 			if (tracker->owner == owner)
 				tracker_end(tracks, tracker);
@@ -129,7 +130,7 @@ static bool
 wants(const struct kv_tracker *tracker, const char *key, size_t key_len, size_t len,
     uint32_t event)
 {
-	return tracker->len == len && tracker->owner != NULL && (tracker->events & event) != 0
+	return tracker->len == len && tracker->owner != nullptr && (tracker->events & event) != 0
 	    && (len == key_len || (tracker->events & CS_STORE_PREFIX) != 0)
 	    && memcmp(tracker->key, key, len) == 0;
 }
@@ -176,9 +177,10 @@ ended_free(struct kv_tracks *tracks)
 		return;
 	tracks->ended = false;
 	for (size_t i = 0; i < TRACK_BUCKETS; i++)
-		for (tracker = TAILQ_FIRST(&tracks->bucket[i]); tracker != NULL; tracker = next) {
+		for (tracker = TAILQ_FIRST(&tracks->bucket[i]); tracker != nullptr;
+		    tracker = next) {
 			next = TAILQ_NEXT(tracker, link);
-			if (tracker->owner != NULL)
+			if (tracker->owner != nullptr)
 				continue;
 			TAILQ_REMOVE(&tracks->bucket[i], tracker, link);
 			free(tracker);
@@ -195,7 +197,7 @@ tracks_report(struct kv_tracks *tracks)
 	if (STAILQ_EMPTY(&tracks->pending) && !tracks->ended)
 		return false;
 	tracks->reporting = true;
-	while ((pending = STAILQ_FIRST(&tracks->pending)) != NULL && pending->number <= last) {
+	while ((pending = STAILQ_FIRST(&tracks->pending)) != nullptr && pending->number <= last) {
 		STAILQ_REMOVE_HEAD(&tracks->pending, link);
 		report_change(tracks, pending);
 		pending_free(pending);
@@ -231,11 +233,11 @@ tracks_change(struct kv_tracks *tracks, const char *key, uint32_t event,
 	size_t len = strlen(key);
 	struct kv_pending *pending;
 
-	*ret_pending = NULL;
+	*ret_pending = nullptr;
 	if (!tracks_has(tracks, key, event))
 		return 0;
 	pending = malloc(sizeof *pending + len + 1);
-	if (pending == NULL)
+	if (pending == nullptr)
 		return -ENOMEM;
 	*pending = (struct kv_pending) { .number = ++tracks->last_change, .event = event };
 	memcpy(pending->key, key, len + 1);

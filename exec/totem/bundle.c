@@ -21,7 +21,7 @@ send_bundle(struct totem *t, struct control *bundle, size_t index)
 
 	output->urgent = false;
 	output->links = peer->paths.route;
-	*bundle = (struct control) { .frame = NULL };
+	*bundle = (struct control) { .frame = nullptr };
 }
 
 /* Returns false when the budget is spent. */
@@ -41,7 +41,7 @@ frame_serve(struct totem *t, struct control *bundle, size_t to, uint32_t seq, ui
 			*bundle = send_begin(t, WIRE_BUNDLE, ring->pack_bytes - TOTEM_HEADER_BYTES);
 	}
 	send_seal_again(t, ring, frame.bytes, frame.len);
-	if (bundle->frame == NULL) {
+	if (bundle->frame == nullptr) {
 		(void) send_routed(t, ring, to, frame.bytes, frame.len);
 	} else {
 		buf_put_u16(&bundle->body, (uint16_t) len);
@@ -54,7 +54,7 @@ void
 supply_send(struct totem *t, size_t to, const struct wire_run *runs, size_t count, uint32_t budget)
 {
 	const struct store *store = &t->ours->store;
-	struct control bundle = { .frame = NULL };
+	struct control bundle = { .frame = nullptr };
 
 	for (const struct wire_run *run = runs; run < runs + count; run++)
 		for (uint32_t i = 0; i < run->count && store_has(store, run->first + i); i++)
@@ -84,13 +84,13 @@ convoy_takes(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t co
 void
 convoy_send(struct totem *t, const struct ring *ring)
 {
-	struct control bundle = { .frame = NULL };
+	struct control bundle = { .frame = nullptr };
 
 	for (uint32_t i = 0; i < t->order.convoy_count; i++) {
 		const struct store_frame frame = store_get(&ring->store, t->order.convoy[i]);
 		size_t len;
 
-		if (frame.bytes == NULL || frame.origin == ring->member[ring_next(ring)].node_id
+		if (frame.bytes == nullptr || frame.origin == ring->member[ring_next(ring)].node_id
 		    || frame.len + 2u > ring->pack_bytes)
 			continue;
 		len = frame.len - TOTEM_HEADER_BYTES;

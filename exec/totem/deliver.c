@@ -128,7 +128,7 @@ run_take(struct totem *t, struct ring *ring, uint32_t origin, const struct wire_
 		return RUN_OPEN;
 	ring->read_seq = seq;
 	ring->read_offset = offset;
-	ret->data = NULL;
+	ret->data = nullptr;
 	ret->len = len;
 	ret->parts = t->told_parts;
 	ret->part_count = count;
@@ -140,7 +140,7 @@ totem_join(struct totem *t, struct totem_output *output)
 {
 	uint8_t *to;
 
-	if (output->data != NULL)
+	if (output->data != nullptr)
 		return;
 	to = t->peer[peer_slot(t, output->origin)].assembly.memory;
 	output->data = to;
@@ -319,7 +319,7 @@ deliver_recovered(struct totem *t)
 		struct wire_chunk chunk;
 		uint32_t slot = peer_slot(t, frame.origin);
 
-		cs_assert(frame.bytes != NULL && slot != NO_SLOT);
+		cs_assert(frame.bytes != nullptr && slot != NO_SLOT);
 		if (!frame_chunk_next(&frame, &offset, &chunk)) {
 			ring->read_seq++;
 			ring->read_offset = 0;

@@ -120,7 +120,7 @@ forward_flush(struct totem *t)
 	for (uint32_t i = 0; totem_is_running(t) && i < forward->count; i++) {
 		const struct store_frame frame = store_get(&t->current->store, forward->seq[i]);
 
-		if (frame.bytes == NULL || frame.len > t->current->pack_bytes)
+		if (frame.bytes == nullptr || frame.len > t->current->pack_bytes)
 			continue;
 		cs_assert(frame.origin != t->config.node_id);
 		send_seal(t, frame.bytes, frame.len, WIRE_DATA, forward->flags[i]);

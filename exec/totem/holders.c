@@ -127,7 +127,7 @@ found_ns(const struct totem *t, const struct totem_holders *found, uint32_t slot
 {
 	uint64_t length = 0;
 
-	if (found == NULL)
+	if (found == nullptr)
 		return lease_longest_ns(t, slot);
 	for (uint32_t i = 0; i < found->count; i++)
 		if (is_for(t, &found->entry[i], slot))
@@ -142,11 +142,11 @@ holders_assume(struct totem *t)
 
 	if (t->config.promises_since_ns == 0)
 		return;
-	for (uint32_t i = 0; found != NULL && t->config.learn_peers && i < found->count; i++)
+	for (uint32_t i = 0; found != nullptr && t->config.learn_peers && i < found->count; i++)
 		if (found->entry[i].node_id != 0
 		    && peer_slot(t, found->entry[i].node_id) == NO_SLOT)
 			(void) peer_add(t, found->entry[i].node_id, false);
-	for (uint32_t slot = t->config.learn_peers || found != NULL ? SELF : 1;
+	for (uint32_t slot = t->config.learn_peers || found != nullptr ? SELF : 1;
 	    slot < t->peer_count; slot++) {
 		struct totem_promise *entry = &t->promises->entry[slot];
 		const uint64_t until_ns = t->config.promises_since_ns

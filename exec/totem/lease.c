@@ -372,7 +372,8 @@ lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe,
 void
 promises_inherit(struct totem *t)
 {
-	struct totem_promises *kept = t->config.promises != NULL ? t->config.promises : t->promises;
+	struct totem_promises *kept = t->config.promises != nullptr
+	    ? t->config.promises : t->promises;
 	struct totem_promises now = { .entry[SELF].until_ns = 0 };
 
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {

@@ -83,7 +83,7 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 		    || store_has(&ring->store, seq + 1))
 			break;
 		frame = store_add(&ring->store, seq + 1, t->config.node_id, size);
-		if (frame == NULL)
+		if (frame == nullptr)
 			break;
 		seq++;
 		out = buf_writer(frame + TOTEM_HEADER_BYTES, size - TOTEM_HEADER_BYTES);
@@ -110,7 +110,7 @@ pack_send(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t count
 	for (uint32_t i = 1; i <= count; i++) {
 		const struct store_frame frame = store_get(&ring->store, seq + i);
 
-		cs_assert(frame.bytes != NULL && frame.len <= ring->pack_bytes);	/* P3 */
+		cs_assert(frame.bytes != nullptr && frame.len <= ring->pack_bytes);	/* P3 */
 		if (t->packed_forward)
 			(void) send_routed(t, ring, ring_next(ring), frame.bytes, frame.len);
 		else

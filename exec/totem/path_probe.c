@@ -19,7 +19,7 @@ probe_send(struct totem *t, uint32_t to, enum wire_type type, const struct wire_
 	struct totem_output *output;
 
 	control.flags = WIRE_FLAG_PATH;
-	if (control.frame != NULL) {
+	if (control.frame != nullptr) {
 		wire_path_put(&control.body, probe);
 		memset(buf_put_room(&control.body, len - WIRE_PATH_BYTES), 0,
 		    len - WIRE_PATH_BYTES);
@@ -79,7 +79,7 @@ path_probes_send(struct totem *t)
 		enum path_urge urge;
 		struct paths *paths = round_next(&t->routing, &urge, &t->timer[TIMER_PATHS]);
 
-		if (paths == NULL || i == DOUBTS_MAX)
+		if (paths == nullptr || i == DOUBTS_MAX)
 			return;
 		round_send(t, paths, urge);
 	}

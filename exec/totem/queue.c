@@ -16,7 +16,7 @@ queue_init(struct queue *queue, size_t size)
 {
 	cs_assert(size > 0 && (size & (size - 1)) == 0);
 	*queue = (struct queue) { .memory = malloc(size), .size = size };
-	return queue->memory == NULL ? -ENOMEM : 0;
+	return queue->memory == nullptr ? -ENOMEM : 0;
 }
 
 void

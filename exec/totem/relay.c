@@ -34,8 +34,8 @@ hop_seal(const struct totem *t, uint8_t *frame, size_t len, struct wire_header h
 bool
 relay_output(struct totem *t, const struct totem_output *output, struct totem_output *ret)
 {
-	const uint32_t *to = output->to != NULL ? output->to : t->peer_ids;
-	const size_t count = output->to != NULL ? output->to_count : t->peer_count - 1;
+	const uint32_t *to = output->to != nullptr ? output->to : t->peer_ids;
+	const size_t count = output->to != nullptr ? output->to_count : t->peer_count - 1;
 	struct relay *relay = &t->relay;
 	struct wire_header header;
 
@@ -75,7 +75,7 @@ pass_on(struct totem *t, const struct wire_header *header, uint32_t to, const ui
 	struct control control = send_begin(t, header->type, len);
 	struct wire_path probe;
 
-	if (control.frame == NULL || !peer_was_heard(t, to)
+	if (control.frame == nullptr || !peer_was_heard(t, to)
 	    || TOTEM_HEADER_BYTES + len > t->config.frame_bytes_max)
 		return;
 	memcpy(control.frame + TOTEM_HEADER_BYTES, body, len);
@@ -100,7 +100,7 @@ relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *heade
 
 	leave->header = *header;
 	leave->header.flags &= (uint16_t) ~WIRE_FLAG_BRIDGED;
-	leave->header.body = NULL;
+	leave->header.body = nullptr;
 	leave->len = least(header->len, sizeof leave->body);
 	memcpy(leave->body, header->body, leave->len);
 }

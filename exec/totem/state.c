@@ -13,7 +13,7 @@ totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t
 	struct totem_trace event = { .now_ns = t->now_ns, .kind = kind, .node = node,
 		.a = a, .b = b, .c = c };
 
-	if (t->config.trace != NULL)
+	if (t->config.trace != nullptr)
 		t->config.trace(t->config.trace_host, &event);
 }
 

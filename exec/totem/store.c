@@ -25,7 +25,7 @@ places_init(struct frame_places *places, uint32_t bytes, uint32_t count)
 	places->bytes = bytes;
 	places->memory = malloc((size_t) bytes * count);
 	places->freed = malloc(count * sizeof *places->freed);
-	return places->memory != NULL && places->freed != NULL;
+	return places->memory != nullptr && places->freed != nullptr;
 }
 
 int
@@ -44,7 +44,7 @@ frame_pool_init(struct frame_pool *pool, uint32_t frame_bytes, uint32_t frame_co
 void
 frame_pool_sweep(struct frame_pool *pool)
 {
-	for (uint32_t i = 0; i < SWEEP_BLOCKS && pool->spent != NULL; i++) {
+	for (uint32_t i = 0; i < SWEEP_BLOCKS && pool->spent != nullptr; i++) {
 		struct block *block = pool->spent;
 
 		pool->spent = block->next;
@@ -55,7 +55,7 @@ frame_pool_sweep(struct frame_pool *pool)
 void
 frame_pool_done(struct frame_pool *pool)
 {
-	while (pool->spent != NULL)
+	while (pool->spent != nullptr)
 		frame_pool_sweep(pool);
 	for (size_t i = 0; i < 2; i++) {
 		free(pool->places[i].memory);
@@ -74,7 +74,7 @@ slots_resize(struct store *store, uint32_t count)
 {
 	struct store_frame *slot = calloc(count, sizeof *slot);
 
-	if (slot == NULL)
+	if (slot == nullptr)
 		return false;
 	for (uint32_t seq = store->base + 1; seq_le(seq, store->high); seq++)
 		slot[seq & (count - 1)] = *slot_of(store, seq);
@@ -120,10 +120,10 @@ frame_new(struct frame_pool *pool, const struct store_frame *frame)
 	if (frame->in_heap) {
 		struct block *block = malloc(sizeof *block + frame->len);
 
-		return block == NULL ? NULL : (uint8_t *) (block + 1);
+		return block == nullptr ? nullptr : (uint8_t *) (block + 1);
 	}
 	if (pool->free_count == 0)
-		return NULL;
+		return nullptr;
 	pool->free_count--;
 	if (places->freed_count >= AHEAD_FRAMES)
 		cache_prefetch(places->memory, places->freed[places->freed_count - AHEAD_FRAMES],
@@ -149,7 +149,7 @@ frame_free(struct store *store, struct store_frame *frame)
 		pool->free_count++;
 	}
 	store->bytes -= frame->len;
-	frame->bytes = NULL;
+	frame->bytes = nullptr;
 }
 
 void
@@ -158,7 +158,7 @@ store_cut(struct store *store, uint32_t seq)
 	cs_assert(seq_le(store->base, seq));
 	store->aru = seq_min(store->aru, seq);
 	for (; store->high != store->aru; store->high--) {
-		if (slot_of(store, store->high)->bytes == NULL)
+		if (slot_of(store, store->high)->bytes == nullptr)
 			continue;
 		if (seq_le(store->high, seq))
 			break;
@@ -186,7 +186,7 @@ bool
 store_has(const struct store *store, uint32_t seq)
 {
 	return store_fits(store, seq) && seq_le(seq, store->high)
-	    && slot_of(store, seq)->bytes != NULL;
+	    && slot_of(store, seq)->bytes != nullptr;
 }
 
 uint8_t *
@@ -200,14 +200,14 @@ store_add(struct store *store, uint32_t seq, uint32_t origin, size_t len)
 	cs_assert(len <= store->pool->frame_bytes && len == frame.len);
 	while (seq - store->base > store->slot_count)
 		if (!slots_resize(store, 2 * store->slot_count))
-			return NULL;
+			return nullptr;
 	frame.bytes = frame_new(store->pool, &frame);
-	if (frame.bytes == NULL)
-		return NULL;
+	if (frame.bytes == nullptr)
+		return nullptr;
 	*slot_of(store, seq) = frame;
 	store->bytes += len;
 	store->high = seq_max(store->high, seq);
-	while (store->aru != store->high && slot_of(store, store->aru + 1)->bytes != NULL)
+	while (store->aru != store->high && slot_of(store, store->aru + 1)->bytes != nullptr)
 		store->aru++;
 	return frame.bytes;
 }
@@ -221,7 +221,7 @@ store_set_len(struct store *store, uint32_t seq, size_t len)
 	cs_assert(store_has(store, seq) && len <= frame->len);
 	store->bytes -= frame->len - len;
 	frame->len = (uint16_t) len;
-	if (frame->in_heap && (block = realloc(block_of(frame), sizeof *block + len)) != NULL)
+	if (frame->in_heap && (block = realloc(block_of(frame), sizeof *block + len)) != nullptr)
 		frame->bytes = (uint8_t *) (block + 1);
 	return frame->bytes;
 }
@@ -229,7 +229,7 @@ store_set_len(struct store *store, uint32_t seq, size_t len)
 struct store_frame
 store_get(const struct store *store, uint32_t seq)
 {
-	return store_has(store, seq) ? *slot_of(store, seq) : (struct store_frame) { 0 };
+	return store_has(store, seq) ? *slot_of(store, seq) : (struct store_frame) {};
 }
 
 void

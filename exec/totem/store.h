@@ -14,7 +14,6 @@
  */
 #ifndef TOTEM_STORE_H
 #define TOTEM_STORE_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

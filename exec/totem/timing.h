@@ -5,7 +5,6 @@
  */
 #ifndef TOTEM_TIMING_H
 #define TOTEM_TIMING_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

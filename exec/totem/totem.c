@@ -40,7 +40,7 @@ memory_init(struct totem *t)
 	t->arena = malloc(ARENA_BYTES);
 	t->peer = calloc(TOTEM_NODES_MAX, sizeof *t->peer);
 	t->watch = watches_new();
-	return t->arena == NULL || t->peer == NULL || t->watch == NULL ? -ENOMEM : 0;
+	return t->arena == nullptr || t->peer == nullptr || t->watch == nullptr ? -ENOMEM : 0;
 }
 
 int
@@ -55,7 +55,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	    || config->ring_seq_floor > WIRE_RING_SEQ_MAX / 2)
 		return -EINVAL;
 	t = calloc(1, sizeof *t);
-	if (t == NULL)
+	if (t == nullptr)
 		return -ENOMEM;
 	t->config = *config;
 	t->quorum = TOTEM_NO_PROVIDER;
@@ -76,7 +76,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 		t->peer[peer_add(t, config->node_id, true)].incarnation = config->incarnation;
 		r = totem_reconfigure(t, 0, &config->timing, config->peers, config->peer_count);
 	}
-	t->config.peers = NULL;		/* the array belongs to the caller, and was copied */
+	t->config.peers = nullptr;	/* the array belongs to the caller, and was copied */
 	t->routing.frame_bytes_max = config->frame_bytes_max;
 	totem_links_set(t, 0, &config->links);
 	if (t->routing.open == 0)
@@ -93,20 +93,20 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 struct totem *
 totem_free(struct totem *t)
 {
-	if (t == NULL)
-		return NULL;
+	if (t == nullptr)
+		return nullptr;
 	for (size_t i = 0; i < 2; i++)
 		store_done(&t->ring[i].store);
 	for (size_t i = 0; i < CLASS_COUNT; i++)
 		queue_done(&t->queue[i]);
 	frame_pool_done(&t->pool);
-	for (size_t i = 0; t->peer != NULL && i < TOTEM_NODES_MAX; i++)
+	for (size_t i = 0; t->peer != nullptr && i < TOTEM_NODES_MAX; i++)
 		free(t->peer[i].assembly.memory);
 	free(t->peer);
 	free(t->watch);
 	free(t->arena);
 	free(t);
-	return NULL;
+	return nullptr;
 }
 
 /* Looks for a pause of this process, which shows when an input comes later than the deadline that
@@ -213,7 +213,7 @@ enum totem_drop
 totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len,
     uint32_t *ret_sender)
 {
-	struct wire_header header = { 0 };
+	struct wire_header header = {};
 	uint32_t slot = NO_SLOT;
 	enum totem_drop drop;
 
@@ -224,7 +224,7 @@ totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len
 	input_begin(t, now_ns);
 	drop = door_admit(t, data, len, &header, &slot);
 	if ((header.flags & WIRE_FLAG_BRIDGED) != 0)
-		ret_sender = NULL;
+		ret_sender = nullptr;
 	if (drop == TOTEM_ACCEPTED && t->recovery.phase != INSTALL_NONE)
 		/* the host must take the outputs of an installation first */
 		drop = TOTEM_DROP_STATE;
@@ -234,13 +234,13 @@ totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len
 			t->peer[slot].refused = false;
 		}
 		drop = door_dispatch(t, &header, slot);
-		if (ret_sender != NULL && header.type != WIRE_LEAVE)
+		if (ret_sender != nullptr && header.type != WIRE_LEAVE)
 			*ret_sender = header.sender;
 	}
 	if (drop != TOTEM_ACCEPTED) {
 		t->stats.dropped[drop]++;
 		totem_trace(t, TOTEM_TRACE_DROP, header.sender, header.type, 0, drop);
-		if (drop == TOTEM_DROP_UNKNOWN_NODE && ret_sender != NULL)
+		if (drop == TOTEM_DROP_UNKNOWN_NODE && ret_sender != nullptr)
 			*ret_sender = header.sender;
 	}
 	input_end(t);
@@ -277,7 +277,7 @@ totem_submit_parts(struct totem *t, uint64_t now_ns, enum totem_queue queue,
 	if (!queue_put(to, guarantee == TOTEM_SAFE, t->submit_number + 1, parts, count))
 		return -EAGAIN;
 	t->submit_number++;
-	if (ret_number != NULL)
+	if (ret_number != nullptr)
 		*ret_number = t->submit_number;
 	if (t->recovery.phase != INSTALL_NONE) {
 		/* The host submits while it takes the outputs of an installation.  No other input

@@ -51,13 +51,13 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee UNUSED, const s
 	const size_t len = ipc_iov_len(iov, iov_count);
 	struct message *message = malloc(sizeof *message + len);
 
-	if (message == NULL)
+	if (message == nullptr)
 		return -EAGAIN;
 	*message = (struct message) { .sender = host->id, .partition = host->partition,
 	    .len = len };
 	for (size_t i = 0, at = 0; i < iov_count; at += iov[i++].iov_len)
 		memcpy(message->data + at, iov[i].iov_base, iov[i].iov_len);
-	if (cluster->last != NULL)
+	if (cluster->last != nullptr)
 		cluster->last->next = message;
 	else
 		cluster->first = message;
@@ -142,7 +142,7 @@ file_find(struct cs_host *host, const char *name)
 		if (host->file[i].len == 0 || strcmp(host->file[i].name, name) == 0)
 			return &host->file[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static int
@@ -150,9 +150,9 @@ host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 {
 	struct kept_file *file = file_find(host, name);
 
-	if (host->storing != NULL)
+	if (host->storing != nullptr)
 		return -EBUSY;
-	if (file == NULL || len > sizeof file->data)
+	if (file == nullptr || len > sizeof file->data)
 		return -EINVAL;
 	(void) snprintf(file->name, sizeof file->name, "%s", name);
 	memcpy(file->data, data, len);
@@ -166,7 +166,7 @@ host_kept_before(struct cs_host *host, const char *name, void *data, size_t size
 {
 	const struct kept_file *file = file_find(host, name);
 
-	if (file == NULL || file->len == 0)
+	if (file == nullptr || file->len == 0)
 		return -ENOENT;
 	memcpy(data, file->data, file->len < size ? file->len : size);
 	return (ssize_t) file->len;
@@ -190,7 +190,7 @@ host_has_ended(const struct cs_host *host, uint32_t node_id)
 {
 	const struct cs_host *node = cluster_node(host->cluster, node_id, false);
 
-	return node != NULL && !node->up && node->partition == host->partition
+	return node != nullptr && !node->up && node->partition == host->partition
 	    && node->ring.seq >= host->first_ring_seq;
 }
 
@@ -244,7 +244,7 @@ cluster_member(const struct cluster *cluster, unsigned int partition)
 		if (is_member(cluster->node[i], partition))
 			return cluster->node[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -252,10 +252,10 @@ deliver_all(struct cluster *cluster)
 {
 	struct message *message;
 
-	while ((message = cluster->first) != NULL) {
+	while ((message = cluster->first) != nullptr) {
 		cluster->first = message->next;
-		if (cluster->first == NULL)
-			cluster->last = NULL;
+		if (cluster->first == nullptr)
+			cluster->last = nullptr;
 		for (size_t i = 0; i < cluster->node_count; i++) {
 			if (is_member(cluster->node[i], message->partition))
 				engine->deliver(cluster->node[i]->instance, message->sender, 1,
@@ -279,9 +279,9 @@ run(struct cluster *cluster)
 			const char *name = node->storing;
 
 			again |= witness_answer(node);
-			if (!node->up || name == NULL)
+			if (!node->up || name == nullptr)
 				continue;
-			node->storing = NULL;
+			node->storing = nullptr;
 			engine->kept(node->instance, name, 0);
 			again = true;
 		}
@@ -382,7 +382,7 @@ cluster_activate(struct cluster *cluster, unsigned int partition)
 			engine->room(cluster->node[i]->instance);
 	}
 	run(cluster);
-	if (cluster->verbose && member != NULL)
+	if (cluster->verbose && member != nullptr)
 		engine->quorum(member->instance, &member->quorum);
 }
 
@@ -391,7 +391,7 @@ cluster_settle(struct cluster *cluster, unsigned int partition)
 {
 	const struct cs_host *member = cluster_member(cluster, partition);
 
-	if (member == NULL || member->instance == NULL)
+	if (member == nullptr || member->instance == nullptr)
 		return;
 	configure(cluster, partition, CS_CONFIG_TRANSITIONAL);
 	cluster->ring_seq++;
@@ -414,10 +414,10 @@ cluster_node(struct cluster *cluster, uint32_t id, bool wanted)
 	if (at < cluster->node_count && cluster->node[at]->id == id)
 		return cluster->node[at];
 	if (!wanted || cluster->node_count == CLUSTER_NODES_MAX)
-		return NULL;
+		return nullptr;
 	node = calloc(1, sizeof *node);
-	if (node == NULL)
-		return NULL;
+	if (node == nullptr)
+		return nullptr;
 	node->head.ops = &host_ops;
 	node->cluster = cluster;
 	node->id = id;
@@ -435,7 +435,7 @@ cluster_up(struct cs_host *node)
 
 	if (node->up)
 		return true;
-	node->instance = NULL;
+	node->instance = nullptr;
 	node->rules[0] = '\0';
 	node->first_ring_seq = node->cluster->ring_seq + 1;
 	r = engine->init(node, &node->instance);
@@ -450,7 +450,7 @@ cluster_down(struct cs_host *node, bool clean)
 {
 	if (!node->up)
 		return;
-	node->up = node->instance != NULL;
+	node->up = node->instance != nullptr;
 	if (!node->up)
 		return;
 	if (clean && engine->leave(node->instance) == -EAGAIN)
@@ -458,9 +458,9 @@ cluster_down(struct cs_host *node, bool clean)
 	(void) cluster_device(node, false);
 	engine->exit(node->instance);
 	node->up = false;
-	node->storing = NULL;
+	node->storing = nullptr;
 	node->timer_ns = 0;
-	node->blocks.done = NULL;
+	node->blocks.done = nullptr;
 }
 
 bool
@@ -471,7 +471,7 @@ cluster_device(struct cs_host *node, bool on)
 	if (node->device == on)
 		return true;
 	node->device = false;
-	if (node->instance == NULL
+	if (node->instance == nullptr
 	    || (on && keys_store(node)->get(node, "quorum.device.model", &model) < 0))
 		return false;
 	if (on && engine->conn_open(node->instance, &node->conn) < 0)
@@ -494,7 +494,7 @@ cluster_expect(struct cs_host *node, uint32_t expected_votes)
 {
 	const struct vq_wire_number number = { .number = expected_votes };
 	const struct cs_request request = { VQ_CALL_EXPECTED, &number, sizeof number };
-	struct cs_conn conn = { NULL };
+	struct cs_conn conn = { nullptr };
 
 	if (engine->conn_open(node->instance, &conn) < 0)
 		return CS_ERR_NO_MEMORY;
@@ -511,16 +511,16 @@ cluster_wait(struct cluster *cluster, uint64_t ns)
 	const uint64_t end_ns = cluster->now_ns + ns;
 
 	for (unsigned int count = 0; count < TIMERS_MAX; count++) {
-		struct cs_host *due = NULL;
+		struct cs_host *due = nullptr;
 
 		for (size_t i = 0; i < cluster->node_count; i++) {
 			struct cs_host *node = cluster->node[i];
 
 			if (node->timer_ns != 0 && node->timer_ns <= end_ns
-			    && (due == NULL || node->timer_ns < due->timer_ns))
+			    && (due == nullptr || node->timer_ns < due->timer_ns))
 				due = node;
 		}
-		if (due == NULL)
+		if (due == nullptr)
 			break;
 		if (due->timer_ns > cluster->now_ns)
 			cluster->now_ns = due->timer_ns;

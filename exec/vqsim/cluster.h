@@ -6,7 +6,6 @@
  */
 #ifndef VQSIM_CLUSTER_H
 #define VQSIM_CLUSTER_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

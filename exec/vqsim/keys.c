@@ -57,40 +57,32 @@ store_next(struct cs_host *host, const char *prefix, const char *after, const ch
 }
 
 static int
-store_set(struct cs_host *host, const struct cs_conn *client, const char *name,
-    const struct cs_value *value)
+store_set(struct cs_host *, const struct cs_conn *, const char *,
+    const struct cs_value *)
 {
-	(void) host;
-	(void) client;
-	(void) name;
-	(void) value;
 	return 0;
 }
 
 static int
 store_remove(struct cs_host *host, const struct cs_conn *client, const char *name)
 {
-	return store_set(host, client, name, NULL);
+	return store_set(host, client, name, nullptr);
 }
 
 static int
-store_track(struct cs_host *host, const char *name, uint32_t events, uint64_t *ret_track_id)
+store_track(struct cs_host *, const char *, uint32_t, uint64_t *ret_track_id)
 {
-	(void) host;
-	(void) name;
-	(void) events;
 	*ret_track_id = 1;
 	return 0;
 }
 
 const struct cs_store_ops *
-keys_store(struct cs_host *host)
+keys_store(struct cs_host *)
 {
 	static const struct cs_store_ops ops = {
 		.size = sizeof ops, .get = store_get, .set = store_set, .next = store_next,
 		.remove = store_remove, .track = store_track,
 	};
 
-	(void) host;
 	return &ops;
 }

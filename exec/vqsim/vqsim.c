@@ -40,18 +40,18 @@ key_add(void *host, const struct config_item *item)
 	struct key *keys = realloc(cluster->keys, (cluster->key_count + 1) * sizeof *keys);
 	struct key *key;
 
-	if (keys == NULL)
+	if (keys == nullptr)
 		return -ENOMEM;
 	cluster->keys = keys;
 	key = &keys[cluster->key_count++];
 	*key = (struct key) {
 		.name = strdup(item->key), .number = (uint32_t) item->number,
 		.byte = (uint8_t) item->number,
-		.text = strdup(item->text != NULL ? item->text : ""),
+		.text = strdup(item->text != nullptr ? item->text : ""),
 		.type = item->width == CONFIG_U8 ? CS_VALUE_UINT8 : item->width == CONFIG_U32
 		    ? CS_VALUE_UINT32 : CS_VALUE_STRING,
 	};
-	return key->name == NULL || key->text == NULL ? -ENOMEM : 0;
+	return key->name == nullptr || key->text == nullptr ? -ENOMEM : 0;
 }
 
 static uint32_t
@@ -81,7 +81,7 @@ configuration_read(struct session *session, const char *file)
 	r = config_load_text(&config, file, &reports, &text, &len);
 	for (size_t i = 0; i < reports.count; i++) {
 		if (reports.report[i].kind == CONFIG_ERROR
-		    || strstr(reports.report[i].text, "quorum.") != NULL)
+		    || strstr(reports.report[i].text, "quorum.") != nullptr)
 			(void) fprintf(stderr, "%s\n", reports.report[i].text);
 	}
 	config_reports_done(&reports);
@@ -110,7 +110,7 @@ partition_text(const struct cluster *cluster, unsigned int partition, char text[
 	const struct cs_host *member = cluster_member(cluster, partition);
 	struct text line = text_begin(text, LINE_BYTES);
 
-	if (member == NULL)
+	if (member == nullptr)
 		return;
 	text_add(&line, "%u: nodes", partition);
 	for (size_t i = 0; i < cluster->node_count && line.len + 160 < LINE_BYTES; i++) {
@@ -119,7 +119,7 @@ partition_text(const struct cluster *cluster, unsigned int partition, char text[
 		if (node->up && node->partition == partition)
 			text_add(&line, " %" PRIu32 "%s", node->id, node->device ? "+device" : "");
 	}
-	if (member->instance == NULL)
+	if (member->instance == nullptr)
 		text_add(&line, "; no quorum provider: it continues");
 	else
 		text_add(&line, "; %" PRIu32 " of %" PRIu32 " votes, %"
@@ -141,13 +141,13 @@ show(struct session *session, const char *title, bool always)
 
 		partition_text(&session->cluster, i, text[i]);
 		always |= strcmp(text[i], session->before[i]) != 0;
-		any |= member != NULL;
-		votes |= member != NULL && member->instance != NULL;
-		quorate += member != NULL && member->quorum.quorate;
+		any |= member != nullptr;
+		votes |= member != nullptr && member->instance != nullptr;
+		quorate += member != nullptr && member->quorum.quorate;
 	}
 	if (!always)
 		return;
-	if (title != NULL)
+	if (title != nullptr)
 		printf("%s\n", title);
 	for (unsigned int i = 0; i < CLUSTER_PARTITIONS_MAX; i++) {
 		if (text[i][0] != '\0')
@@ -171,10 +171,10 @@ rules_show(const struct cluster *cluster)
 	for (unsigned int i = 0; i < CLUSTER_PARTITIONS_MAX; i++) {
 		const struct cs_host *member = cluster_member(cluster, i);
 
-		if (member == NULL)
+		if (member == nullptr)
 			continue;
 		any = true;
-		if (member->instance == NULL)
+		if (member->instance == nullptr)
 			printf("partition %u: no quorum provider\n", i);
 		else if (cluster->forms[i])
 			printf("partition %u: not decided yet\n", i);
@@ -191,11 +191,11 @@ rules_show(const struct cluster *cluster)
 static size_t
 nodes_parse(const char *word, unsigned int *partition, uint32_t ids[CLUSTER_NODES_MAX])
 {
-	const char *colon = strchr(word, ':'), *at = colon != NULL ? colon + 1 : word;
+	const char *colon = strchr(word, ':'), *at = colon != nullptr ? colon + 1 : word;
 	size_t count = 0;
 	char *end;
 
-	if (colon != NULL) {
+	if (colon != nullptr) {
 		unsigned long number = strtoul(word, &end, 10);
 
 		if (end != colon || end == word || number >= CLUSTER_PARTITIONS_MAX) {
@@ -228,7 +228,7 @@ node_act(struct session *session, enum action action, uint32_t id, const unsigne
 {
 	struct cs_host *node = cluster_node(&session->cluster, id, action == ACTION_UP);
 
-	if (node == NULL || (action != ACTION_UP && !node->up)) {
+	if (node == nullptr || (action != ACTION_UP && !node->up)) {
 		printf("node %" PRIu32 " is not up\n", id);
 		return;
 	}
@@ -244,7 +244,7 @@ node_act(struct session *session, enum action action, uint32_t id, const unsigne
 		cluster_down(node, action == ACTION_LEAVE);
 		return;
 	}
-	node->partition = partition != NULL ? *partition : 0;
+	node->partition = partition != nullptr ? *partition : 0;
 	changed[node->partition] = true;
 	if (action == ACTION_UP && !cluster_up(node))
 		printf("node %" PRIu32 " cannot start: there is no memory\n", id);
@@ -278,7 +278,7 @@ nodes_act(struct session *session, enum action action, char **words, size_t coun
 		}
 		for (size_t k = 0; k < id_count; k++)
 			node_act(session, action, ids[k],
-			    partition < CLUSTER_PARTITIONS_MAX ? &partition : NULL, changed);
+			    partition < CLUSTER_PARTITIONS_MAX ? &partition : nullptr, changed);
 	}
 	settle(session, changed);
 }
@@ -287,16 +287,17 @@ nodes_act(struct session *session, enum action action, char **words, size_t coun
 static void
 votes_expect(struct session *session, char **words, size_t count)
 {
-	unsigned long partition = count == 2 ? strtoul(words[0], NULL, 10) : CLUSTER_PARTITIONS_MAX;
+	unsigned long partition = count == 2
+	    ? strtoul(words[0], nullptr, 10) : CLUSTER_PARTITIONS_MAX;
 	const struct cs_host *member = partition < CLUSTER_PARTITIONS_MAX
-	    ? cluster_member(&session->cluster, (unsigned int) partition) : NULL;
+	    ? cluster_member(&session->cluster, (unsigned int) partition) : nullptr;
 
-	if (member == NULL)
+	if (member == nullptr)
 		printf("in which partition, and how many votes? For example: expected 0 3\n");
-	else if (member->instance == NULL)
+	else if (member->instance == nullptr)
 		printf("without a quorum provider there are no votes\n");
 	else if (cluster_expect(cluster_node(&session->cluster, member->id, false),
-	    (uint32_t) strtoul(words[1], NULL, 10)) != CS_OK)
+	    (uint32_t) strtoul(words[1], nullptr, 10)) != CS_OK)
 		printf("the partition would have no quorum with this number\n");
 }
 
@@ -403,7 +404,7 @@ command(struct session *session, char **words, size_t count)
 	} else if (strcmp(words[0], "assert") == 0) {
 		session->asserts = is_on(words + 1, count - 1, session->asserts);
 	} else if (strcmp(words[0], "show") == 0) {
-		show(session, NULL, true);
+		show(session, nullptr, true);
 	} else if (strcmp(words[0], "why") == 0) {
 		rules_show(&session->cluster);
 	} else if (strcmp(words[0], "help") == 0) {
@@ -423,7 +424,7 @@ consequences(struct session *session)
 {
 	char title[80];
 
-	show(session, NULL, false);
+	show(session, nullptr, false);
 	if (session->window_ns > 0) {
 		(void) snprintf(title, sizeof title, "after %" PRIu64 " ms:",
 		    session->window_ns / MS_NS);
@@ -432,7 +433,7 @@ consequences(struct session *session)
 	}
 	if (session->fences) {
 		fence(session);
-		show(session, NULL, false);
+		show(session, nullptr, false);
 	}
 }
 
@@ -464,7 +465,8 @@ session_run(struct session *session)
 		if (!line_get(line))
 			return 0;
 		line[strcspn(line, "#")] = '\0';
-		for (rest = line; count < WORDS_MAX && (word = strsep(&rest, " \t\r\n")) != NULL;) {
+		for (rest = line;
+		    count < WORDS_MAX && (word = strsep(&rest, " \t\r\n")) != nullptr;) {
 			if (*word != '\0')
 				words[count++] = word;
 		}
@@ -493,7 +495,7 @@ main(int argc, char **argv)
 			file = optarg;
 			break;
 		case 'o':
-			if (freopen(optarg, "w", stdout) == NULL) {
+			if (freopen(optarg, "w", stdout) == nullptr) {
 				(void) fprintf(stderr, "corosync-vqsim: %s: %s\n", optarg,
 				    strerror(errno));
 				return 1;

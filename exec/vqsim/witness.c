@@ -18,17 +18,17 @@
 void
 witness_make(struct cluster *cluster)
 {
-	struct witness_head head = { 0 };
+	struct witness_head head = {};
 
 	for (size_t i = 0; i < cluster->key_count; i++) {
 		if (strcmp(cluster->keys[i].name, "quorum.witness_id") == 0)
-			head.id = strtoull(cluster->keys[i].text, NULL, 16);
+			head.id = strtoull(cluster->keys[i].text, nullptr, 16);
 	}
 	for (; head.count < cluster->node_count && head.count < WITNESS_NODES_MAX; head.count++)
 		head.node_id[head.count] = cluster->node[head.count]->id;
 	witness_head_encode(&head, cluster->witness[0]);
 	for (uint32_t block = 1; block < WITNESS_BLOCKS(head.count); block++)
-		witness_entry_encode(head.id, block, &(struct witness_entry) { 0 },
+		witness_entry_encode(head.id, block, &(struct witness_entry) {},
 		    cluster->witness[block]);
 	cluster->has_witness = witness_head_decode(cluster->witness[0], &head);
 }
@@ -46,12 +46,12 @@ witness_wait(struct cluster *cluster)
 int
 witness_blocks(struct cs_host *host, const struct cs_blocks *request)
 {
-	if (request != NULL && host->blocks.done != NULL)
+	if (request != nullptr && host->blocks.done != nullptr)
 		return -EBUSY;
-	host->blocks = request != NULL ? *request : (struct cs_blocks) { .done = NULL };
+	host->blocks = request != nullptr ? *request : (struct cs_blocks) { .done = nullptr };
 	host->blocks_ns = host->cluster->now_ns
-	    + (host->blocks.data != NULL ? host->cluster->write_ns : host->cluster->read_ns);
-	if (host->blocks.data != NULL)
+	    + (host->blocks.data != nullptr ? host->cluster->write_ns : host->cluster->read_ns);
+	if (host->blocks.data != nullptr)
 		memcpy(host->cluster->witness[host->blocks.first], host->blocks.data,
 		    CS_BLOCK_DATA_BYTES);
 	return 0;
@@ -64,15 +64,14 @@ witness_answer(struct cs_host *node)
 
 	if (node->cluster->now_ns < node->blocks_ns)
 		return false;
-	node->blocks.done = NULL;
-	if (request.done != NULL)
+	node->blocks.done = nullptr;
+	if (request.done != nullptr)
 		request.done(node->instance, 0, node->cluster->witness[request.first]);
-	return request.done != NULL;
+	return request.done != nullptr;
 }
 
 bool
-witness_has_carrier(const struct cs_host *host)
+witness_has_carrier(const struct cs_host *)
 {
-	(void) host;
 	return true;
 }

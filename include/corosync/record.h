@@ -115,9 +115,9 @@ struct cs_record_head {
 };
 
 #if defined(__STDC_VERSION__) && __STDC_VERSION__ >= 201112L
-_Static_assert(sizeof(struct cs_record) == 64, "the format has no hidden gaps");
-_Static_assert(sizeof(struct cs_record_site) == 512, "the format has no hidden gaps");
-_Static_assert(sizeof(struct cs_record_ring) == 64, "the format has no hidden gaps");
-_Static_assert(sizeof(struct cs_record_head) == 256, "the format has no hidden gaps");
+static_assert(sizeof(struct cs_record) == 64, "the format has no hidden gaps");
+static_assert(sizeof(struct cs_record_site) == 512, "the format has no hidden gaps");
+static_assert(sizeof(struct cs_record_ring) == 64, "the format has no hidden gaps");
+static_assert(sizeof(struct cs_record_head) == 256, "the format has no hidden gaps");
 #endif
 #endif

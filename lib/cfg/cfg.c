@@ -19,12 +19,12 @@ corosync_cfg_initialize(corosync_cfg_handle_t *cfg_handle,
 {
 	struct cfg *cfg;
 
-	if (cfg_handle == NULL)
+	if (cfg_handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	cfg = client_calloc(1, sizeof *cfg);
-	if (cfg == NULL)
+	if (cfg == nullptr)
 		return CS_ERR_NO_MEMORY;
-	if (cfg_callbacks != NULL)
+	if (cfg_callbacks != nullptr)
 		cfg->callbacks = *cfg_callbacks;
 	return session_begin(&cfg_handles, &cfg->session, "cfg", /* data_rings= */ false,
 	    cfg_handle);
@@ -52,7 +52,7 @@ cfg_event(void *object, corosync_cfg_handle_t handle, const struct client_record
 	struct cfg_wire_flags question;
 
 	if (record->function != CFG_EVENT_SHUTDOWN || record->len != sizeof question
-	    || cfg->callbacks.corosync_cfg_shutdown_callback == NULL)
+	    || cfg->callbacks.corosync_cfg_shutdown_callback == nullptr)
 		return CS_OK;
 	memcpy(&question, record->data, sizeof question);
 	CLIENT_OUTSIDE(cfg->callbacks.corosync_cfg_shutdown_callback(handle,

@@ -68,11 +68,11 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 	struct cfg_page *page;
 	cs_error_t error = CS_OK;
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	nodes = client_calloc(1, sizeof *nodes);
 	page = client_malloc(sizeof *page);
-	if (nodes == NULL || page == NULL)
+	if (nodes == nullptr || page == nullptr)
 		error = CS_ERR_NO_MEMORY;
 	while (error == CS_OK) {
 		error = cfg_page_get(session->client, (uint32_t) nodes->count, page);
@@ -100,7 +100,7 @@ node_find(const struct cfg_nodes *nodes, unsigned int nodeid)
 		if (nodeid == 0 ? (nodes->node[i].flags & CFG_WIRE_LOCAL) != 0
 		    : nodes->node[i].node_id == nodeid)
 			return &nodes->node[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Adds the links of the first nodes of the range, and takes these nodes out of it. */
@@ -147,17 +147,17 @@ cfg_links_get(corosync_cfg_handle_t handle, struct cfg_nodes *nodes,
 	struct cfg_links_page *page;
 	cs_error_t error;
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	if (only != NULL)
+	if (only != nullptr)
 		range = (struct cfg_wire_range) { (uint32_t) (only - nodes->node), 1 };
 	page = client_malloc(sizeof *page);
-	error = page == NULL ? CS_ERR_NO_MEMORY : CS_OK;
+	error = page == nullptr ? CS_ERR_NO_MEMORY : CS_OK;
 	while (error == CS_OK && range.count > 0)
 		error = links_page_get(session->client, &range, page, nodes);
 	client_free(page);
 	/* A reload between the two calls can move the node to another index. */
-	if (error == CS_OK && only != NULL && nodes->link_count > 0
+	if (error == CS_OK && only != nullptr && nodes->link_count > 0
 	    && nodes->link[0].node_id != only->node_id)
 		return CS_ERR_TRY_AGAIN;
 	return error;
@@ -168,7 +168,7 @@ static char
 status_char(const struct cfg_nodes *nodes, const struct cfg_wire_link *link)
 {
 	const struct cfg_wire_node *node = node_find(nodes, link->node_id);
-	uint32_t flags = node == NULL ? 0 : node->flags;
+	uint32_t flags = node == nullptr ? 0 : node->flags;
 
 	if ((flags & CFG_WIRE_LOCAL) != 0)
 		return 'n';
@@ -201,7 +201,7 @@ ring_describe(const struct cfg_nodes *nodes, uint32_t number, char name[CFG_MAX_
 static void
 strings_free(char **strings)
 {
-	for (size_t i = 0; strings != NULL && i < CFG_MAX_LINKS; i++)
+	for (size_t i = 0; strings != nullptr && i < CFG_MAX_LINKS; i++)
 		client_free(strings[i]);
 	client_free(strings);
 }
@@ -215,15 +215,15 @@ corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface
 	unsigned int count = 0;
 	cs_error_t error;
 
-	if (interface_names == NULL || status == NULL || interface_count == NULL)
+	if (interface_names == nullptr || status == nullptr || interface_count == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = cfg_nodes_get(cfg_handle, &nodes);
 	if (error != CS_OK)
 		return error;
 	names = client_calloc(CFG_MAX_LINKS, sizeof *names);
 	states = client_calloc(CFG_MAX_LINKS, sizeof *states);
-	error = names == NULL || states == NULL ? CS_ERR_NO_MEMORY
-	    : cfg_links_get(cfg_handle, nodes, NULL);
+	error = names == nullptr || states == nullptr ? CS_ERR_NO_MEMORY
+	    : cfg_links_get(cfg_handle, nodes, nullptr);
 	for (uint32_t number = 0; error == CS_OK && number < CFG_MAX_LINKS; number++) {
 		/* Programs read the first entry, also while the daemon knows no node. */
 		if (!ring_describe(nodes, number, name, state)
@@ -231,7 +231,7 @@ corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface
 			continue;
 		names[count] = client_strdup(name);
 		states[count] = client_strdup(state);
-		if (names[count] == NULL || states[count] == NULL)
+		if (names[count] == nullptr || states[count] == nullptr)
 			error = CS_ERR_NO_MEMORY;
 		count++;
 	}
@@ -256,7 +256,7 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 	struct cfg_nodes *nodes;
 	cs_error_t error;
 
-	if (node_status == NULL)
+	if (node_status == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	if (version != CFG_NODE_STATUS_V1)
 		return CS_ERR_NOT_SUPPORTED;
@@ -264,7 +264,7 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 	if (error != CS_OK)
 		return error;
 	node = node_find(nodes, nodeid);
-	error = node == NULL ? CS_ERR_FAILED_OPERATION : cfg_links_get(cfg_handle, nodes, node);
+	error = node == nullptr ? CS_ERR_FAILED_OPERATION : cfg_links_get(cfg_handle, nodes, node);
 	if (error != CS_OK) {
 		client_free(nodes);
 		return error;
@@ -321,13 +321,13 @@ corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg_handle, unsigned int nodei
 	size_t count = 0;
 	cs_error_t error;
 
-	if (num_addrs == NULL || (addrs == NULL && max_addrs > 0))
+	if (num_addrs == nullptr || (addrs == nullptr && max_addrs > 0))
 		return CS_ERR_INVALID_PARAM;
 	error = cfg_nodes_get(cfg_handle, &nodes);
 	if (error != CS_OK)
 		return error;
 	node = node_find(nodes, nodeid);
-	if (node != NULL)
+	if (node != nullptr)
 		error = cfg_links_get(cfg_handle, nodes, node);
 	for (size_t i = 0; error == CS_OK && i < nodes->link_count; i++) {
 		if (!address_encode(&nodes->link[i], &address))
@@ -348,12 +348,12 @@ corosync_cfg_links_get(corosync_cfg_handle_t cfg_handle, size_t max_links, size_
 	struct cfg_nodes *all;
 	cs_error_t error;
 
-	if (num_links == NULL || (links == NULL && max_links > 0))
+	if (num_links == nullptr || (links == nullptr && max_links > 0))
 		return CS_ERR_INVALID_PARAM;
 	error = cfg_nodes_get(cfg_handle, &all);
 	if (error != CS_OK)
 		return error;
-	error = cfg_links_get(cfg_handle, all, NULL);
+	error = cfg_links_get(cfg_handle, all, nullptr);
 	for (size_t i = 0; error == CS_OK && i < all->link_count && i < max_links; i++) {
 		const struct cfg_wire_link *from = &all->link[i];
 
@@ -386,12 +386,12 @@ corosync_cfg_nodes_get(corosync_cfg_handle_t cfg_handle, char transport[CFG_TRAN
 	struct cfg_nodes *all;
 	cs_error_t error;
 
-	if (num_nodes == NULL || (nodes == NULL && max_nodes > 0))
+	if (num_nodes == nullptr || (nodes == nullptr && max_nodes > 0))
 		return CS_ERR_INVALID_PARAM;
 	error = cfg_nodes_get(cfg_handle, &all);
 	if (error != CS_OK)
 		return error;
-	if (transport != NULL)
+	if (transport != nullptr)
 		memcpy(transport, all->transport, CFG_TRANSPORT_LEN);
 	for (size_t i = 0; i < all->count && i < max_nodes; i++) {
 		const struct cfg_wire_node *from = &all->node[i];
@@ -422,9 +422,10 @@ corosync_cfg_local_get(corosync_cfg_handle_t handle, unsigned int *local_nodeid)
 	struct cfg_wire_local reply;
 	cs_error_t error;
 
-	if (local_nodeid == NULL)
+	if (local_nodeid == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	error = session_call(&cfg_handles, handle, CFG_CALL_LOCAL, NULL, 0, &reply, sizeof reply);
+	error = session_call(&cfg_handles, handle, CFG_CALL_LOCAL, nullptr, 0, &reply,
+	    sizeof reply);
 	if (error == CS_OK)
 		*local_nodeid = reply.node_id;
 	return error;

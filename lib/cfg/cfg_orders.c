@@ -35,7 +35,7 @@ corosync_cfg_ignore(corosync_cfg_handle_t cfg_handle, const unsigned int *nodeid
 		{ .iov_base = ids, .iov_len = count * sizeof ids[0] },
 	};
 
-	if (count > CFG_WIRE_IGNORE_MAX || (nodeids == NULL && count > 0))
+	if (count > CFG_WIRE_IGNORE_MAX || (nodeids == nullptr && count > 0))
 		return CS_ERR_INVALID_PARAM;
 	for (size_t i = 0; i < count; i++)
 		ids[i] = nodeids[i];
@@ -45,7 +45,7 @@ corosync_cfg_ignore(corosync_cfg_handle_t cfg_handle, const unsigned int *nodeid
 cs_error_t
 corosync_cfg_reopen_log_files(corosync_cfg_handle_t handle)
 {
-	return order(handle, CFG_CALL_REOPEN_LOGS, NULL, 0);
+	return order(handle, CFG_CALL_REOPEN_LOGS, nullptr, 0);
 }
 
 /* Text that is longer than a message allows is cut. */
@@ -53,8 +53,8 @@ cs_error_t
 corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid, const char *reason)
 {
 	const struct cfg_wire_kill head = { .node_id = nodeid };
-	const char *text = reason != NULL ? reason : "";
-	const size_t len = reason != NULL ? strnlen(reason, CFG_WIRE_REASON_MAX) : 0;
+	const char *text = reason != nullptr ? reason : "";
+	const size_t len = reason != nullptr ? strnlen(reason, CFG_WIRE_REASON_MAX) : 0;
 	const struct iovec iov[2] = { ipc_iov(&head, sizeof head), ipc_iov(text, len) };
 
 	return order(cfg_handle, CFG_CALL_KILL, iov, 2);
@@ -73,7 +73,7 @@ lacks_callback(corosync_cfg_handle_t handle)
 {
 	SESSION_USE(const struct cfg *cfg, &cfg_handles, handle);
 
-	return cfg != NULL && cfg->callbacks.corosync_cfg_shutdown_callback == NULL;
+	return cfg != nullptr && cfg->callbacks.corosync_cfg_shutdown_callback == nullptr;
 }
 
 cs_error_t
@@ -106,7 +106,7 @@ corosync_cfg_replyto_shutdown(corosync_cfg_handle_t cfg_handle,
 static cs_error_t
 order_name(corosync_cfg_handle_t handle, uint32_t function, const char *name)
 {
-	if (name == NULL || name[0] == '\0')
+	if (name == nullptr || name[0] == '\0')
 		return CS_ERR_INVALID_PARAM;
 	if (strlen(name) > CFG_WIRE_NAME_MAX)
 		return CS_ERR_NAME_TOO_LONG;
@@ -123,22 +123,21 @@ corosync_cfg_service_load(corosync_cfg_handle_t cfg_handle, const char *service_
 
 cs_error_t
 corosync_cfg_service_unload(corosync_cfg_handle_t cfg_handle, const char *service_name,
-    unsigned int service_ver)
+    unsigned int)
 {
-	(void) service_ver;
 	return order_name(cfg_handle, CFG_CALL_UNLOAD, service_name);
 }
 
 cs_error_t
 corosync_cfg_reload_config(corosync_cfg_handle_t handle)
 {
-	return order(handle, CFG_CALL_RELOAD, NULL, 0);
+	return order(handle, CFG_CALL_RELOAD, nullptr, 0);
 }
 
 cs_error_t
 corosync_cfg_reload_config_force(corosync_cfg_handle_t handle)
 {
-	return order(handle, CFG_CALL_RELOAD_FORCED, NULL, 0);
+	return order(handle, CFG_CALL_RELOAD_FORCED, nullptr, 0);
 }
 
 cs_error_t
@@ -151,7 +150,7 @@ corosync_cfg_patience(corosync_cfg_handle_t cfg_handle, unsigned int seconds,
 	const cs_error_t error = session_call(&cfg_handles, cfg_handle, CFG_CALL_PATIENCE, &iov, 1,
 	    &reply, sizeof reply);
 
-	if (why != NULL)
+	if (why != nullptr)
 		(void) snprintf(why, CFG_PATIENCE_WHY_LEN, "%.*s", CFG_PATIENCE_WHY_LEN - 1,
 		    reply.why);
 	return error;

@@ -99,7 +99,7 @@ forked_child(void)
 		return;
 	}
 	__atomic_add_fetch(&fork_count, 1, __ATOMIC_RELAXED);
-	while ((client = LIST_FIRST(&client_all)) != NULL) {
+	while ((client = LIST_FIRST(&client_all)) != nullptr) {
 		LIST_REMOVE(client, link);
 		descriptors_close(client);
 	}
@@ -215,7 +215,7 @@ client_map(struct client *client)
 	__atomic_store_n(&client->memory_ino, st.st_ino, __ATOMIC_RELEASE);
 	if ((uint64_t) st.st_size != client->head_bytes + client->to_client.size)
 		return -EPROTO;
-	map = mmap(NULL, (size_t) st.st_size, PROT_READ | PROT_WRITE, MAP_SHARED,
+	map = mmap(nullptr, (size_t) st.st_size, PROT_READ | PROT_WRITE, MAP_SHARED,
 	    client->memory_fd, 0);
 	/* EAGAIN is the limit of locked memory, and does not mean that the caller should repeat. */
 	if (map == MAP_FAILED)
@@ -241,11 +241,11 @@ locks_init(struct client *client)
 	(void) pthread_mutexattr_init(&recursive);
 	(void) pthread_mutexattr_settype(&recursive, PTHREAD_MUTEX_RECURSIVE);
 	(void) pthread_mutexattr_setrobust(&recursive, PTHREAD_MUTEX_ROBUST);
-	(void) pthread_mutex_init(&client->send_lock, NULL);
-	(void) pthread_mutex_init(&client->call_lock, NULL);
+	(void) pthread_mutex_init(&client->send_lock, nullptr);
+	(void) pthread_mutex_init(&client->call_lock, nullptr);
 	(void) pthread_mutex_init(&client->dispatch_lock, &recursive);
-	(void) pthread_mutex_init(&client->ring_lock, NULL);
-	(void) pthread_mutex_init(&client->resume_lock, NULL);
+	(void) pthread_mutex_init(&client->ring_lock, nullptr);
+	(void) pthread_mutex_init(&client->resume_lock, nullptr);
 	(void) pthread_mutexattr_destroy(&recursive);
 }
 
@@ -291,7 +291,7 @@ client_open_begin(const char *service, bool data_rings, struct client **ret_clie
 	int r;
 
 	client = client_calloc(1, sizeof *client);
-	if (client == NULL)
+	if (client == nullptr)
 		return CS_ERR_NO_MEMORY;
 	/* This comes before the socket exists, so that the child of another thread's fork() can
 	 * close it. */
@@ -332,7 +332,7 @@ cs_error_t
 client_open(const char *service, bool data_rings, struct client **ret_client)
 {
 	CANCEL_DEFER;
-	struct client *client = NULL;
+	struct client *client = nullptr;
 	cs_error_t error = client_open_begin(service, data_rings, &client);
 
 	if (error == CS_OK) {
@@ -352,18 +352,18 @@ client_close(struct client *client)
 {
 	CANCEL_DEFER;
 
-	if (client == NULL)
-		return NULL;
+	if (client == nullptr)
+		return nullptr;
 	if (client_is_ours(client)) {
 		client_hang_up(client);
 		locks_destroy(client);
 	}
-	if (client->page != NULL) {
+	if (client->page != nullptr) {
 		client_events_end(client);
 		(void) munmap(client->page, client->head_bytes);
 	}
 	client_free(client);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -516,7 +516,7 @@ reply_wait(struct client *client, bool look)
 			return CS_OK;
 		if (client_is_dead(client))
 			return reply_is_there(client) ? CS_OK : CS_ERR_LIBRARY;
-		if (syscall(SYS_futex, word, FUTEX_WAIT, seen, &slice, NULL, 0) < 0
+		if (syscall(SYS_futex, word, FUTEX_WAIT, seen, &slice, nullptr, 0) < 0
 		    && errno != EAGAIN) {
 			client_look(client);
 			slice.ns = client_read_ahead() ? CALL_READ_NS : CALL_LOOK_NS;
@@ -555,7 +555,7 @@ client_call_locked(struct client *client, uint32_t function, const struct iovec 
 		return CS_ERR_LIBRARY;	/* the engine speaks another version of the protocol */
 	if (len > 0)
 		memcpy(reply, client->reply, len);
-	if (ret_len != NULL)
+	if (ret_len != nullptr)
 		*ret_len = len;
 	return CS_OK;
 }

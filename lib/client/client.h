@@ -12,7 +12,6 @@
 #ifndef LIB_CLIENT_H
 #define LIB_CLIENT_H
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/uio.h>

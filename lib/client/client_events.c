@@ -20,7 +20,7 @@
 #define AHEAD_BYTES_MUCH (128u * 1024u * 1024u)	/* then the application should dispatch */
 #define AHEAD_STUCK_NS	500000000	/* read one more record ahead after so long without any */
 
-static _Thread_local unsigned int callbacks;	/* running in this thread */
+static thread_local unsigned int callbacks;	/* running in this thread */
 
 void
 client_events_begin(struct client *client)
@@ -51,7 +51,7 @@ past_drop(struct client *client)
 {
 	struct past *past;
 
-	while ((past = client->past) != NULL && past->level >= client->lent) {
+	while ((past = client->past) != nullptr && past->level >= client->lent) {
 		client->past = past->next;
 		(void) munmap(past->data, client->to_client.size);
 		client_free(past);
@@ -63,7 +63,7 @@ past_drop(struct client *client)
 void
 client_events_drop(struct client *client)
 {
-	while (client->ahead != NULL)
+	while (client->ahead != nullptr)
 		client->ahead = copy_drop(client->ahead);
 	client->ahead_end = &client->ahead;
 	client->ahead_bytes = client->ahead_most = 0;
@@ -72,7 +72,7 @@ client_events_drop(struct client *client)
 void
 client_events_end(struct client *client)
 {
-	while (client->lent_copy != NULL)
+	while (client->lent_copy != nullptr)
 		client->lent_copy = copy_drop(client->lent_copy);
 	client_events_drop(client);
 	client->lent = 0;
@@ -140,7 +140,7 @@ client_quieten(struct client *client)
 
 	if (!__atomic_load_n(&client->fd_given, __ATOMIC_RELAXED) || client_is_dead(client))
 		return;
-	if (client->ahead != NULL || !ipc_ring_empty(&client->to_client))
+	if (client->ahead != nullptr || !ipc_ring_empty(&client->to_client))
 		return;
 	/* If the daemon rings at this moment, the change fails, and its byte is taken. */
 	before = __atomic_load_n(wish, __ATOMIC_SEQ_CST);
@@ -158,8 +158,8 @@ copy_take(struct client *client, const struct ipc_ring_record *record)
 {
 	struct copy *copy = client_malloc(sizeof *copy + record->len);
 
-	if (copy == NULL)
-		return NULL;
+	if (copy == nullptr)
+		return nullptr;
 	copy->function = record->function;
 	copy->len = record->len;
 	ipc_ring_read(&client->to_client, record, 0, copy->data, record->len);
@@ -202,7 +202,7 @@ ahead_lend(struct client *client, struct client_record *ret_record)
 
 	client->ahead = copy->next;
 	ahead_count(client, client->ahead_bytes - copy_bytes(copy->len));
-	if (client->ahead == NULL) {
+	if (client->ahead == nullptr) {
 		client->ahead_end = &client->ahead;
 		client->ahead_most = 0;
 	}
@@ -218,7 +218,7 @@ client_lend(struct client *client, const struct ipc_ring_record *record,
 
 	if (record->len > client->to_client.size - record->place) {
 		copy = copy_take(client, record);
-		if (copy == NULL)
+		if (copy == nullptr)
 			return CS_ERR_NO_MEMORY;
 		copy_lend(client, copy, ret_record);
 		return CS_OK;
@@ -244,7 +244,7 @@ client_release(struct client *client)
 		return;
 	if (used <= ring->size / 2 && ipc_wish_change(&ring->shared->producer_wish, 1, 0))
 		client_ring_bell(client);
-	if (ipc_ring_empty(ring) && client->ahead == NULL)
+	if (ipc_ring_empty(ring) && client->ahead == nullptr)
 		client_arm(client);
 	bell_ask(client);
 }
@@ -295,12 +295,12 @@ static bool
 ring_move(struct client *client)
 {
 	struct ipc_ring *ring = &client->to_client;
-	struct past *past = client_memory_is_ours(client) ? client_malloc(sizeof *past) : NULL;
+	struct past *past = client_memory_is_ours(client) ? client_malloc(sizeof *past) : nullptr;
 	void *fresh = MAP_FAILED, *own = MAP_FAILED;
 
-	if (past == NULL)
+	if (past == nullptr)
 		return false;
-	own = mmap(NULL, ring->size, PROT_READ | PROT_WRITE, MAP_PRIVATE, client->memory_fd,
+	own = mmap(nullptr, ring->size, PROT_READ | PROT_WRITE, MAP_PRIVATE, client->memory_fd,
 	    (off_t) client->head_bytes);
 	/* With an old size of 0, mremap() makes a second mapping of the same shared memory. */
 	fresh = mremap(ring->data, 0, ring->size, MREMAP_MAYMOVE);
@@ -330,7 +330,7 @@ client_take(struct client *client, struct client_record *ret_record)
 	struct ipc_ring_record record;
 	int r;
 
-	if (client->ahead != NULL) {
+	if (client->ahead != nullptr) {
 		ahead_lend(client, ret_record);
 		return CS_OK;
 	}
@@ -386,7 +386,7 @@ client_fd_is_ready(struct client *client)
 	if (!client_is_ours(client) || !__atomic_load_n(&client->fd_given, __ATOMIC_RELAXED))
 		return false;
 	(void) pthread_mutex_lock(&client->ring_lock);
-	events = client->ahead != NULL || !ipc_ring_empty(&client->to_client);
+	events = client->ahead != nullptr || !ipc_ring_empty(&client->to_client);
 	nested = client->lent > 0 && client_in_callback();
 	(void) pthread_mutex_unlock(&client->ring_lock);
 	return events || (!nested && client_wait(client, 0, 0));
@@ -456,9 +456,9 @@ ring_read_ahead(struct client *client, size_t bytes_max)
 	while (__atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_RUNG
 	    && client->ahead_bytes < bytes_max && ipc_ring_peek(&client->to_client, &record) == 0) {
 		copy = copy_take(client, &record);
-		if (copy == NULL)
+		if (copy == nullptr)
 			break;
-		copy->next = NULL;
+		copy->next = nullptr;
 		*client->ahead_end = copy;
 		client->ahead_end = &copy->next;
 		ahead_count(client, client->ahead_bytes + copy_bytes(copy->len));
@@ -548,7 +548,7 @@ client_done(struct client *client)
 		return;		/* the callback forked, and this is the child */
 	(void) pthread_mutex_lock(&client->ring_lock);
 	client->lent--;
-	if (client->lent_copy != NULL && client->lent_copy->level == client->lent)
+	if (client->lent_copy != nullptr && client->lent_copy->level == client->lent)
 		client->lent_copy = copy_drop(client->lent_copy);
 	else if (client->lent >= client->past_level)
 		client->lent_here--;
@@ -558,7 +558,7 @@ client_done(struct client *client)
 	if (client->lent_here > 0 && ring_is_tight(client))
 		(void) ring_move(client);
 	if (client->lent_here == 0) {
-		if (client->ahead != NULL && ring_is_tight(client))
+		if (client->ahead != nullptr && ring_is_tight(client))
 			ring_read_on(client);
 		else
 			client_release(client);

@@ -31,7 +31,7 @@ struct copy {			/* a record that was copied out of the ring */
 	struct copy *next;	/* of a lent record: the outer one; else the next one in order */
 	unsigned int level;	/* of a lent record: how deep its callback is nested */
 	uint32_t function, len;
-	_Alignas(8) uint8_t data[] __attribute__((counted_by(len)));
+	alignas(8) uint8_t data[] __attribute__((counted_by(len)));
 };
 
 struct past {			/* a former place of the ring, where lent records still are */
@@ -49,7 +49,7 @@ struct client {
 	bool inherited;			/* atomic; client_resume() has work to do */
 	int fd, memory_fd;
 	dev_t memory_dev;		/* of memory_fd, which the application may close */
-	_Alignas(8) ino_t memory_ino;	/* atomic; 0: not known yet */
+	alignas(8) ino_t memory_ino;	/* atomic; 0: not known yet */
 	bool fd_given;			/* atomic; client_fd() was called */
 	bool dead;			/* atomic; one side has hung up */
 	struct ipc_page *page;

@@ -105,10 +105,10 @@ connect_end(int fd, int *ret_memory_fd)
 		.msg_control = control.bytes, .msg_controllen = CMSG_LEN(sizeof(int)),
 	};
 	const ssize_t n = recvmsg(fd, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
-	const struct cmsghdr *cmsg = n < 0 ? NULL : CMSG_FIRSTHDR(&message);
+	const struct cmsghdr *cmsg = n < 0 ? nullptr : CMSG_FIRSTHDR(&message);
 
 	*ret_memory_fd = -1;
-	if (cmsg != NULL && cmsg->cmsg_type == SCM_RIGHTS
+	if (cmsg != nullptr && cmsg->cmsg_type == SCM_RIGHTS
 	    && cmsg->cmsg_len >= CMSG_LEN(sizeof(int))) {
 		memcpy(ret_memory_fd, control.bytes + CMSG_LEN(0), sizeof(int));
 		*ret_memory_fd = descriptor_lift(*ret_memory_fd);
@@ -134,7 +134,7 @@ users_all_mapped(void)
 	FILE *file = descriptor_fopen("/proc/self/uid_map");
 	bool all = true;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return true;
 	if (fscanf(file, "%u %u %u", &here, &outside, &count) == 3)
 		all = here == 0 && outside == 0 && count == UINT32_MAX;
@@ -174,7 +174,7 @@ file_find(int fd, const char *instance, const char *name, struct sockaddr_un *re
 	const char *directory = secure_getenv("COROSYNC_SOCKET_DIR");
 	char path[2 * sizeof ret_address->sun_path];
 
-	if (directory != NULL)
+	if (directory != nullptr)
 		return directory[0] != '\0' && ipc_file_address(ret_address, directory, name);
 	if (ipc_marker_path(path, sizeof path, CS_RUNSTATEDIR, instance, fd)
 	    && access(path, F_OK) == 0)
@@ -224,7 +224,7 @@ connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd,
 	client_unlock();
 	if (r < 0)
 		return r;
-	r = socket_connect(fd, service, instance != NULL ? instance : "");
+	r = socket_connect(fd, service, instance != nullptr ? instance : "");
 	if (r == 0)
 		r = peer_is_trusted(fd) ? hello_send(fd, hello, memory_fd) : -EACCES;
 	if (r < 0)

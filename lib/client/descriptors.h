@@ -8,7 +8,6 @@
 #define LIB_CLIENT_DESCRIPTORS_H
 #include <errno.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -48,9 +47,9 @@ static inline FILE *
 descriptor_fopen(const char *path)
 {
 	const int fd = descriptor_lift(open(path, O_RDONLY | O_CLOEXEC));
-	FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
+	FILE *file = fd < 0 ? nullptr : fdopen(fd, "r");
 
-	if (file == NULL && fd >= 0)
+	if (file == nullptr && fd >= 0)
 		(void) close(fd);
 	return file;
 }

@@ -29,7 +29,8 @@ line_is_listener(const char *line, const char *service)
 	const char *name = strstr(line, " @");
 	unsigned int flags;
 
-	if (name == NULL || sscanf(line, "%*s %*s %*s %x", &flags) != 1 || (flags & ACCEPTS) == 0)
+	if (name == nullptr || sscanf(line, "%*s %*s %*s %x", &flags) != 1
+	    || (flags & ACCEPTS) == 0)
 		return false;
 	name += 2;
 	return strncmp(name, service, len) == 0 && name[len + strspn(name + len, "@")] == '\n';
@@ -43,10 +44,10 @@ foreign_alone(const char *service)
 	bool foreign = false, ours = false;
 	char line[LINE_BYTES], address[IPC_NAME_BYTES_MAX];
 
-	if (file == NULL)
+	if (file == nullptr)
 		return false;
 	(void) snprintf(address, sizeof address, "corosync.ipc/%s", service);
-	while (fgets(line, sizeof line, file) != NULL) {
+	while (fgets(line, sizeof line, file) != nullptr) {
 		foreign = foreign || line_is_listener(line, service);
 		ours = ours || line_is_listener(line, address);
 	}

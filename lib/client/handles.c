@@ -21,7 +21,7 @@
 #define STATE_USERS	(STATE_CLOSED - 1u)
 
 struct client_slot {		/* all members are atomic */
-	_Alignas(8) uint64_t state;
+	alignas(8) uint64_t state;
 	void *object;
 	unsigned int fork_count;	/* of the process that made it */
 };
@@ -32,10 +32,10 @@ static struct client_handles *tables;	/* that have slots; the lock protects this
 static struct client_slot *
 slot_at(const struct client_handles *handles, uint32_t index)
 {
-	struct client_slot *chunk = index >= SLOTS_MAX ? NULL
+	struct client_slot *chunk = index >= SLOTS_MAX ? nullptr
 	    : __atomic_load_n(&handles->chunks[index / CHUNK_SLOTS], __ATOMIC_ACQUIRE);
 
-	return chunk == NULL ? NULL : &chunk[index % CHUNK_SLOTS];
+	return chunk == nullptr ? nullptr : &chunk[index % CHUNK_SLOTS];
 }
 
 static uint64_t
@@ -89,8 +89,8 @@ chunk_add(struct client_handles *handles, uint32_t first)
 	struct client_slot *chunk = calloc(CHUNK_SLOTS, sizeof *chunk);
 	const uint32_t seed = (uint32_t) (clock_now_ns() ^ (uintptr_t) handles);
 
-	if (chunk == NULL)
-		return NULL;
+	if (chunk == nullptr)
+		return nullptr;
 	/* With these generations, handles of other processes and libraries are not valid here. */
 	for (uint32_t i = 0; i < CHUNK_SLOTS; i++)
 		chunk[i].state = (uint64_t) (seed * 2654435761u + i) << 32;
@@ -109,11 +109,11 @@ client_handle_new(struct client_handles *handles, void *object, uint64_t *ret_ha
 	uint32_t index = 0;
 
 	client_lock();
-	while ((slot = slot_at(handles, index)) != NULL && (slot_state(slot) & STATE_TAKEN) != 0)
+	while ((slot = slot_at(handles, index)) != nullptr && (slot_state(slot) & STATE_TAKEN) != 0)
 		index++;
-	if (slot == NULL && index < SLOTS_MAX)
+	if (slot == nullptr && index < SLOTS_MAX)
 		slot = chunk_add(handles, index);
-	if (slot != NULL) {
+	if (slot != nullptr) {
 		const uint64_t generation = ((slot_state(slot) >> 32) + 1u) << 32;
 
 		__atomic_store_n(&slot->object, object, __ATOMIC_RELAXED);
@@ -124,16 +124,16 @@ client_handle_new(struct client_handles *handles, void *object, uint64_t *ret_ha
 	client_unlock();
 	if (index == SLOTS_MAX)
 		return CS_ERR_NO_RESOURCES;
-	return slot != NULL ? CS_OK : CS_ERR_NO_MEMORY;
+	return slot != nullptr ? CS_OK : CS_ERR_NO_MEMORY;
 }
 
 cs_error_t
 client_handle_get(struct client_handles *handles, uint64_t handle, void **ret_object)
 {
 	struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
-	uint64_t state = slot != NULL ? slot_state(slot) : 0;
+	uint64_t state = slot != nullptr ? slot_state(slot) : 0;
 
-	while (slot != NULL && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
+	while (slot != nullptr && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
 		if (slot_change(slot, &state, state + 1u)) {
 			*ret_object = __atomic_load_n(&slot->object, __ATOMIC_RELAXED);
 			return CS_OK;
@@ -145,9 +145,9 @@ void
 client_handle_put(struct client_handles *handles, uint64_t handle)
 {
 	struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
-	uint64_t state = slot != NULL ? slot_state(slot) : 0;
+	uint64_t state = slot != nullptr ? slot_state(slot) : 0;
 
-	while (slot != NULL && slot_has(slot, state, handle) && (state & STATE_USERS) != 0)
+	while (slot != nullptr && slot_has(slot, state, handle) && (state & STATE_USERS) != 0)
 		if (slot_release(handles, slot, &state, state - 1u))
 			return;
 }
@@ -156,9 +156,9 @@ cs_error_t
 client_handle_close(struct client_handles *handles, uint64_t handle)
 {
 	struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
-	uint64_t state = slot != NULL ? slot_state(slot) : 0;
+	uint64_t state = slot != nullptr ? slot_state(slot) : 0;
 
-	while (slot != NULL && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
+	while (slot != nullptr && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
 		if (slot_release(handles, slot, &state, state | STATE_CLOSED)) {
 			__atomic_add_fetch(&handles->closings, 1, __ATOMIC_RELEASE);
 			return CS_OK;
@@ -170,9 +170,9 @@ bool
 client_handle_closed(struct client_handles *handles, uint64_t handle)
 {
 	const struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
-	const uint64_t state = slot != NULL ? slot_state(slot) : 0;
+	const uint64_t state = slot != nullptr ? slot_state(slot) : 0;
 
-	return slot == NULL || !slot_has(slot, state, handle) || (state & STATE_CLOSED) != 0;
+	return slot == nullptr || !slot_has(slot, state, handle) || (state & STATE_CLOSED) != 0;
 }
 
 bool
@@ -180,8 +180,8 @@ client_handles_are_idle(void)
 {
 	const struct client_slot *slot;
 
-	for (const struct client_handles *table = tables; table != NULL; table = table->next)
-		for (uint32_t i = 0; (slot = slot_at(table, i)) != NULL; i++)
+	for (const struct client_handles *table = tables; table != nullptr; table = table->next)
+		for (uint32_t i = 0; (slot = slot_at(table, i)) != nullptr; i++)
 			if (slot_is_ours(slot, slot_state(slot))
 			    && (slot_state(slot) & STATE_USERS) != 0)
 				return false;

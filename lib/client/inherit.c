@@ -88,10 +88,11 @@ bool
 client_inherit(void)
 {
 	static struct client_heir heir = { .begin = instance_begin };
-	struct client_heir **heirs = corosync_client_heirs != NULL ? corosync_client_heirs() : NULL;
+	struct client_heir **heirs = corosync_client_heirs != nullptr
+	    ? corosync_client_heirs() : nullptr;
 	struct client *client;
 
-	if (heirs == NULL || LIST_EMPTY(&client_all) || !library_is_idle())
+	if (heirs == nullptr || LIST_EMPTY(&client_all) || !library_is_idle())
 		return false;
 	LIST_FOREACH(client, &client_all, link)
 		if (!connection_forget(client))
@@ -125,7 +126,8 @@ client_resume(struct client *client, cs_error_t (*restore)(void *object), void *
 		return;
 	(void) pthread_mutex_lock(&client->resume_lock);
 	if (client->inherited
-	    && (connection_end(client) != CS_OK || (restore != NULL && restore(object) != CS_OK)))
+	    && (connection_end(client) != CS_OK
+	    || (restore != nullptr && restore(object) != CS_OK)))
 		client_interrupt(client);
 	__atomic_store_n(&client->inherited, false, __ATOMIC_RELEASE);
 	(void) pthread_mutex_unlock(&client->resume_lock);

@@ -35,7 +35,7 @@ session_get(struct client_handles *handles, uint64_t handle)
 {
 	void *object;
 
-	return client_handle_get(handles, handle, &object) == CS_OK ? object : NULL;
+	return client_handle_get(handles, handle, &object) == CS_OK ? object : nullptr;
 }
 
 void *
@@ -45,11 +45,11 @@ session_use(struct client_handles *handles, uint64_t handle)
 
 	pthread_testcancel();		/* A call may have no other cancellation point. */
 	session = session_get(handles, handle);
-	if (session == NULL)
-		return NULL;
+	if (session == nullptr)
+		return nullptr;
 	if (!client_enter(session)) {
 		client_handle_put(handles, handle);
-		return NULL;
+		return nullptr;
 	}
 	client_resume(session->client, handles->restore, session);
 	return session;
@@ -61,7 +61,7 @@ session_end(struct client_handles *handles, uint64_t handle)
 	struct session *session = session_get(handles, handle);
 	cs_error_t error;
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = client_handle_close(handles, handle);
 	if (error == CS_OK)
@@ -75,9 +75,9 @@ session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd)
 {
 	SESSION_USE(struct session *session, handles, handle);
 
-	if (ret_fd == NULL)
+	if (ret_fd == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return client_fd(session->client, ret_fd);
 }
@@ -87,9 +87,9 @@ session_context(struct client_handles *handles, uint64_t handle, const void **re
 {
 	SESSION_USE(struct session *session, handles, handle);
 
-	if (ret_context == NULL)
+	if (ret_context == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	*ret_context = atomic_load(&session->context);
 	return CS_OK;
@@ -100,7 +100,7 @@ session_context_set(struct client_handles *handles, uint64_t handle, const void 
 {
 	SESSION_USE(struct session *session, handles, handle);
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	atomic_store(&session->context, context);
 	return CS_OK;
@@ -112,7 +112,7 @@ session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_fl
 {
 	SESSION_USE(struct session *session, handles, handle);
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return client_dispatch(handles, handle, session->client, flags, event, session);
 }
@@ -128,7 +128,7 @@ session_call(struct client_handles *handles, uint64_t handle, uint32_t function,
 	size_t len = 0;
 	cs_error_t error;
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = client_call(session->client, function, iov, count, reply, reply_size, &len);
 	if (error != CS_OK)
@@ -158,9 +158,9 @@ session_track(struct client_handles *handles, uint64_t handle, uint32_t function
     size_t ask_len)
 {
 	const cs_error_t error = session_order(handles, handle, function, ask, ask_len);
-	struct session *session = error == CS_OK ? session_get(handles, handle) : NULL;
+	struct session *session = error == CS_OK ? session_get(handles, handle) : nullptr;
 
-	if (session == NULL)
+	if (session == nullptr)
 		return error;
 	client_lock();
 	session->track.function = function;
@@ -183,6 +183,6 @@ session_track_restore(void *object)
 	if (session->track.len == 0)
 		return CS_OK;
 	error = client_call(session->client, session->track.function, &iov, 1, reply, sizeof reply,
-	    NULL);
+	    nullptr);
 	return error == CS_OK ? (cs_error_t) reply[0] : error;
 }

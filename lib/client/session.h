@@ -38,7 +38,7 @@ struct session_hold {
 static inline void
 session_release(const struct session_hold *hold)
 {
-	if (hold->object == NULL)
+	if (hold->object == nullptr)
 		return;
 	client_leave(hold->object);
 	client_handle_put(hold->handles, hold->handle);

@@ -15,13 +15,13 @@
 
 #define ENTERED_MAX	8u	/* the main program and nested signal handlers */
 
-static _Thread_local struct {
+static thread_local struct {
 	unsigned int count;
 	sigset_t before;
 } deferred;
 
 /* A handler restores both members before it returns.  Unused elements are NULL. */
-static _Thread_local volatile struct {
+static thread_local volatile struct {
 	unsigned int count;
 	const void *object[ENTERED_MAX];
 } entered;
@@ -50,7 +50,7 @@ void
 signals_resume(void)
 {
 	if (--deferred.count == 0)
-		(void) pthread_sigmask(SIG_SETMASK, &deferred.before, NULL);
+		(void) pthread_sigmask(SIG_SETMASK, &deferred.before, nullptr);
 }
 
 /* --- the allocator --- */
@@ -58,7 +58,7 @@ signals_resume(void)
 bool
 client_heap_is_interrupted(void)
 {
-	return corosync_replica_is_entered != NULL && corosync_replica_is_entered();
+	return corosync_replica_is_entered != nullptr && corosync_replica_is_entered();
 }
 
 void *
@@ -66,7 +66,7 @@ client_malloc(size_t size)
 {
 	SIGNALS_DEFER;
 
-	return client_heap_is_interrupted() ? NULL : malloc(size);
+	return client_heap_is_interrupted() ? nullptr : malloc(size);
 }
 
 void *
@@ -74,7 +74,7 @@ client_calloc(size_t count, size_t size)
 {
 	SIGNALS_DEFER;
 
-	return client_heap_is_interrupted() ? NULL : calloc(count, size);
+	return client_heap_is_interrupted() ? nullptr : calloc(count, size);
 }
 
 void *
@@ -82,7 +82,7 @@ client_realloc(void *memory, size_t size)
 {
 	SIGNALS_DEFER;
 
-	return client_heap_is_interrupted() ? NULL : realloc(memory, size);
+	return client_heap_is_interrupted() ? nullptr : realloc(memory, size);
 }
 
 char *
@@ -90,13 +90,13 @@ client_strdup(const char *text)
 {
 	SIGNALS_DEFER;
 
-	return client_heap_is_interrupted() ? NULL : strdup(text);
+	return client_heap_is_interrupted() ? nullptr : strdup(text);
 }
 
 void
 client_free(void *memory)
 {
-	if (memory == NULL || client_heap_is_interrupted())
+	if (memory == nullptr || client_heap_is_interrupted())
 		return;
 	signals_defer();
 	free(memory);
@@ -130,10 +130,10 @@ client_leave_last(void)
 	const void *object;
 
 	if (count == 0)
-		return NULL;
+		return nullptr;
 	atomic_signal_fence(memory_order_seq_cst);
 	object = entered.object[count - 1];
-	entered.object[count - 1] = NULL;
+	entered.object[count - 1] = nullptr;
 	entered.count = count - 1;
 	return object;
 }

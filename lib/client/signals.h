@@ -13,7 +13,6 @@
 #ifndef LIB_CLIENT_SIGNALS_H
 #define LIB_CLIENT_SIGNALS_H
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Blocks all signals of this thread, except those of faults. */
@@ -23,9 +22,8 @@ void signals_defer(void);
 void signals_resume(void);
 
 static inline void
-signals_scope_end(const int *scope)
+signals_scope_end(const int *)
 {
-	(void) scope;
 	signals_resume();
 }
 
@@ -59,7 +57,7 @@ const void *client_leave_last(void);
 	const void *const entered = client_leave_last(); \
 	\
 	statement; \
-	if (entered != NULL) \
+	if (entered != nullptr) \
 		(void) client_enter(entered); \
 } while (0)
 #endif

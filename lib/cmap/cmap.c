@@ -13,7 +13,7 @@ cmap_destroy(void *object)
 	struct cmap *cmap = object;
 	struct cmap_part *part;
 
-	while ((part = LIST_FIRST(&cmap->parts)) != NULL) {
+	while ((part = LIST_FIRST(&cmap->parts)) != nullptr) {
 		LIST_REMOVE(part, link);
 		(void) client_handle_close(part->handles, part->handle);
 	}
@@ -85,15 +85,15 @@ cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
 {
 	struct cmap *cmap;
 
-	if (handle == NULL)
+	if (handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	if (map != CMAP_MAP_ICMAP && map != CMAP_MAP_STATS)
 		return CS_ERR_NOT_EXIST;
 	cmap = client_calloc(1, sizeof *cmap);
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_NO_MEMORY;
 	LIST_INIT(&cmap->parts);
-	(void) pthread_mutex_init(&cmap->lock, NULL);
+	(void) pthread_mutex_init(&cmap->lock, nullptr);
 	cmap->calls.map = map;
 	return session_begin(&cmap_handles, &cmap->calls.session, "cmap", /* data_rings= */ false,
 	    handle);
@@ -136,12 +136,12 @@ static cs_error_t
 on_event(void *object, cmap_handle_t handle, const struct client_record *record)
 {
 	struct cmap_notify_value new_value, old_value;
-	struct cmap_track *track = NULL;
+	struct cmap_track *track = nullptr;
 	struct cmap_event event;
 
 	if (cmap_event_decode(record, &event) == CS_OK)
 		track = cmap_track_use(object, event.head.cookie);
-	if (track == NULL)
+	if (track == nullptr)
 		return CS_ERR_TRY_AGAIN;
 	new_value = (struct cmap_notify_value) { .type = event.head.new_type,
 	    .len = event.head.new_len, .data = event.new_data };

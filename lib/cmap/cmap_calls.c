@@ -68,7 +68,7 @@ piece_get(const struct cmap_calls *calls, const char *key, uint8_t *value, size_
 	size_t len, want;
 	cs_error_t error;
 
-	error = call(calls, CMAP_CALL_GET, ask, key, NULL, 0, &reply, sizeof reply, &len);
+	error = call(calls, CMAP_CALL_GET, ask, key, nullptr, 0, &reply, sizeof reply, &len);
 	if (error != CS_OK)
 		return error;
 	if (len < sizeof reply.head || reply.head.len < offset)
@@ -115,10 +115,10 @@ cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_valu
 	/* Most values are shorter, and one may grow between two calls. */
 	for (size_t room = 256;; room = *ret_len) {
 		size_t bytes;
-		char *value = ckd_add(&bytes, room, 1) ? NULL : client_malloc(bytes);
+		char *value = ckd_add(&bytes, room, 1) ? nullptr : client_malloc(bytes);
 		cs_error_t error;
 
-		if (value == NULL)
+		if (value == nullptr)
 			return CS_ERR_NO_MEMORY;
 		error = cmap_call_get(calls, key, value, room, ret_len, ret_type);
 		if (error == CS_OK && *ret_len <= room) {
@@ -144,25 +144,25 @@ cmap_call_set(const struct cmap_calls *calls, const char *key, size_t prefix_len
 cs_error_t
 cmap_call_delete(const struct cmap_calls *calls, const char *key)
 {
-	return call_short(calls, CMAP_CALL_DELETE, 0, 0, key, NULL, 0);
+	return call_short(calls, CMAP_CALL_DELETE, 0, 0, key, nullptr, 0);
 }
 
 cs_error_t
 cmap_call_delete_all(const struct cmap_calls *calls, const char *prefix)
 {
-	return call_short(calls, CMAP_CALL_DELETE_ALL, 0, 0, prefix, NULL, 0);
+	return call_short(calls, CMAP_CALL_DELETE_ALL, 0, 0, prefix, nullptr, 0);
 }
 
 cs_error_t
 cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_len)
 {
-	return call_short(calls, CMAP_CALL_CREATE, (uint32_t) prefix_len, 0, key, NULL, 0);
+	return call_short(calls, CMAP_CALL_CREATE, (uint32_t) prefix_len, 0, key, nullptr, 0);
 }
 
 cs_error_t
 cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term)
 {
-	return call_short(calls, CMAP_CALL_ADD, (uint32_t) term, 0, key, NULL, 0);
+	return call_short(calls, CMAP_CALL_ADD, (uint32_t) term, 0, key, nullptr, 0);
 }
 
 cs_error_t
@@ -170,7 +170,7 @@ cmap_call_sum(const struct cmap_calls *calls, const char *key, int32_t term,
     uint8_t ret_sum[sizeof(uint64_t)], uint32_t *ret_type)
 {
 	const struct cmap_wire_ask ask = { .argument = (uint32_t) term, .offset = 1 };
-	struct { struct cmap_wire_value head; uint8_t sum[sizeof(uint64_t)]; } reply = { 0 };
+	struct { struct cmap_wire_value head; uint8_t sum[sizeof(uint64_t)]; } reply = {};
 	size_t len;
 	cs_error_t error = call(calls, CMAP_CALL_ADD, ask, key, "", 1, &reply, sizeof reply, &len);
 

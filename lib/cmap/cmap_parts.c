@@ -39,15 +39,15 @@ cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cma
 	struct iteration *iteration;
 	cs_error_t error;
 
-	if (cmap_iter_handle == NULL)
+	if (cmap_iter_handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	iteration = client_malloc(sizeof *iteration);
-	if (iteration == NULL)
+	if (iteration == nullptr)
 		return CS_ERR_NO_MEMORY;
-	(void) pthread_mutex_init(&iteration->lock, NULL);
-	error = cmap_cursor_begin(&iteration->cursor, prefix == NULL ? "" : prefix);
+	(void) pthread_mutex_init(&iteration->lock, nullptr);
+	error = cmap_cursor_begin(&iteration->cursor, prefix == nullptr ? "" : prefix);
 	if (error == CS_OK)
 		error = cmap_part_new(cmap, &iterations, &iteration->part);
 	else
@@ -82,9 +82,9 @@ cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t iter_handle, char key_na
 	struct cmap_part *part;
 	cs_error_t error;
 
-	if (key_name == NULL)
+	if (key_name == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = cmap_part_use(cmap, &iterations, iter_handle, &part);
 	if (error != CS_OK)
@@ -95,9 +95,9 @@ cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t iter_handle, char key_na
 	error = cmap_cursor_next(&cmap->calls, &iteration->cursor);
 	if (error == CS_OK) {
 		memcpy(key_name, iteration->cursor.key, strlen(iteration->cursor.key) + 1);
-		if (value_len != NULL)
+		if (value_len != nullptr)
 			*value_len = iteration->cursor.value_len;
-		if (type != NULL)
+		if (type != nullptr)
 			*type = iteration->cursor.type;
 	}
 	(void) pthread_mutex_unlock(&iteration->lock);
@@ -110,7 +110,7 @@ cmap_iter_finalize(cmap_handle_t handle, cmap_iter_handle_t iter_handle)
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return cmap_part_close(cmap, &iterations, iter_handle);
 }
@@ -125,7 +125,7 @@ cmap_track_use(const struct cmap *cmap, uint64_t handle)
 	struct cmap_part *part;
 
 	if (cmap_part_use(cmap, &trackers, handle, &part) != CS_OK)
-		return NULL;
+		return nullptr;
 	return (struct cmap_track *) (void *) part;
 }
 
@@ -141,7 +141,7 @@ track_began(const struct cmap *cmap, uint64_t track_handle, uint64_t id)
 {
 	struct cmap_track *track = cmap_track_use(cmap, track_handle);
 
-	if (track == NULL) {
+	if (track == nullptr) {
 		(void) cmap_call_untrack(&cmap->calls, id);
 		return;
 	}
@@ -180,14 +180,14 @@ cmap_track_add(cmap_handle_t handle, const char *key_name, int32_t track_type,
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	struct cmap_track *track;
 
-	if (notify_fn == NULL || cmap_track_handle == NULL)
+	if (notify_fn == nullptr || cmap_track_handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	if (key_name == NULL)
+	if (key_name == nullptr)
 		key_name = "";
 	track = client_calloc(1, sizeof *track + strlen(key_name) + 1);
-	if (track == NULL)
+	if (track == nullptr)
 		return CS_ERR_NO_MEMORY;
 	track->notify_fn = notify_fn;
 	track->user_data = user_data;
@@ -202,10 +202,10 @@ cmap_track_delete(cmap_handle_t handle, cmap_track_handle_t track_handle)
 	uint64_t id;
 	cs_error_t error;
 
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	track = cmap_track_use(cmap, track_handle);
-	if (track == NULL)
+	if (track == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	id = __atomic_load_n(&track->id, __ATOMIC_RELAXED);
 	cmap_track_put(track_handle);

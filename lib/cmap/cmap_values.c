@@ -30,9 +30,9 @@ cmap_set(cmap_handle_t handle, const char *key_name, const void *value, size_t v
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
-	if (key_name == NULL || value == NULL)
+	if (key_name == nullptr || value == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return changed(cmap_call_set(&cmap->calls, key_name, /* prefix_len= */ 0, value, value_len,
 	    type));
@@ -41,7 +41,7 @@ cmap_set(cmap_handle_t handle, const char *key_name, const void *value, size_t v
 cs_error_t
 cmap_set_string(cmap_handle_t handle, const char *key_name, const char *value)
 {
-	if (value == NULL)
+	if (value == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	return cmap_set(handle, key_name, value, strlen(value) + 1, CMAP_VALUETYPE_STRING);
 }
@@ -51,9 +51,9 @@ cmap_delete(cmap_handle_t handle, const char *key_name)
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
-	if (key_name == NULL)
+	if (key_name == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return changed(cmap_call_delete(&cmap->calls, key_name));
 }
@@ -63,9 +63,9 @@ add(cmap_handle_t handle, const char *key_name, int32_t term)
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
-	if (key_name == NULL)
+	if (key_name == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return changed(cmap_call_add(&cmap->calls, key_name, term));
 }
@@ -90,9 +90,9 @@ get(cmap_handle_t handle, const char *key_name, void *value, size_t room, size_t
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
-	if (key_name == NULL)
+	if (key_name == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return cmap_call_get(&cmap->calls, key_name, value, room, ret_len, ret_type);
 }
@@ -105,17 +105,17 @@ cmap_get(cmap_handle_t handle, const char *key_name, void *value, size_t *value_
 	size_t len, room;
 	cs_error_t error;
 
-	if (value != NULL && value_len == NULL)
+	if (value != nullptr && value_len == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	room = value == NULL ? 0 : *value_len;
+	room = value == nullptr ? 0 : *value_len;
 	error = get(handle, key_name, value, room, &len, &found);
 	if (error != CS_OK)
 		return error;
 	if (room > 0 && len > room)
 		return CS_ERR_INVALID_PARAM;
-	if (value_len != NULL)
+	if (value_len != nullptr)
 		*value_len = len;
-	if (type != NULL)
+	if (type != nullptr)
 		*type = found;
 	return CS_OK;
 }
@@ -128,7 +128,7 @@ get_number(cmap_handle_t handle, const char *key_name, void *value, size_t size,
 	size_t len;
 	cs_error_t error;
 
-	if (value == NULL)
+	if (value == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = get(handle, key_name, number, sizeof number, &len, &found);
 	if (error != CS_OK)
@@ -166,14 +166,14 @@ cs_error_t
 cmap_get_string(cmap_handle_t handle, const char *key_name, char **str)
 {
 	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
-	char *text = NULL;
+	char *text = nullptr;
 	uint32_t type;
 	size_t len;
 	cs_error_t error;
 
-	if (key_name == NULL || str == NULL)
+	if (key_name == nullptr || str == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = cmap_call_fetch(&cmap->calls, key_name, &text, &len, &type);
 	if (error == CS_OK && type != CMAP_VALUETYPE_STRING)

@@ -45,17 +45,17 @@ confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
 {
 	struct confdb *confdb;
 
-	if (handle == NULL)
+	if (handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	confdb = client_calloc(1, sizeof *confdb);
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_NO_MEMORY;
 	(void) __atomic_add_fetch(&connection_count, 1, __ATOMIC_ACQ_REL);
-	if (callbacks != NULL)
+	if (callbacks != nullptr)
 		confdb->callbacks = *callbacks;
 	LIST_INIT(&confdb->walks);
 	LIST_INIT(&confdb->tracks);
-	(void) pthread_mutex_init(&confdb->lock, NULL);
+	(void) pthread_mutex_init(&confdb->lock, nullptr);
 	return session_begin(&confdb_handles, &confdb->calls.session, "cmap",
 	    /* data_rings= */ false, handle);
 }

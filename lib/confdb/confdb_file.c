@@ -16,7 +16,7 @@
 static void
 text_copy(char *to, size_t size, const char *text)
 {
-	if (to != NULL && size > 0)
+	if (to != nullptr && size > 0)
 		(void) snprintf(to, size, "%s", text);
 }
 
@@ -25,7 +25,7 @@ confdb_write(confdb_handle_t handle, char *error_text, size_t errbuf_len)
 {
 	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	text_copy(error_text, errbuf_len,
 	    "the daemon never writes to its configuration file: edit the file");
@@ -42,21 +42,20 @@ reload_request(void)
 
 	if (error != CS_OK)
 		return error;
-	error = client_call(client, CFG_CALL_RELOAD, NULL, 0, &reply, sizeof reply, NULL);
+	error = client_call(client, CFG_CALL_RELOAD, nullptr, 0, &reply, sizeof reply, nullptr);
 	(void) client_close(client);
 	return error == CS_OK ? (cs_error_t) reply.error : error;
 }
 
 cs_error_t
-confdb_reload(confdb_handle_t handle, int flush, char *error_text, size_t errbuf_len)
+confdb_reload(confdb_handle_t handle, int, char *error_text, size_t errbuf_len)
 {
 	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct confdb_value why;
 	cs_error_t error;
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	(void) flush;
 	error = reload_request();
 	if (error != CS_OK && confdb_value_get(confdb, WHY_KEY, &why) == CS_OK) {
 		text_copy(error_text, errbuf_len, (const char *) why.data);

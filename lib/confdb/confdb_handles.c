@@ -61,11 +61,11 @@ entry_find(hdb_handle_t handle)
 	struct entry *entry;
 
 	if (table.size == 0)
-		return NULL;
+		return nullptr;
 	LIST_FOREACH(entry, slot(handle), link)
 		if (entry->handle == handle)
 			return entry;
-	return NULL;
+	return nullptr;
 }
 
 static bool
@@ -77,12 +77,12 @@ table_grow(void)
 	    sizeof *slots);
 	struct entry *entry;
 
-	if (slots == NULL)
+	if (slots == nullptr)
 		return old_size > 0;	/* the old table still works, but more slowly */
 	table.slots = slots;
 	table.size = old_size == 0 ? TABLE_SIZE_FIRST : 2 * old_size;
 	for (size_t i = 0; i < old_size; i++)
-		while ((entry = LIST_FIRST(&old[i])) != NULL) {
+		while ((entry = LIST_FIRST(&old[i])) != nullptr) {
 			LIST_REMOVE(entry, link);
 			LIST_INSERT_HEAD(slot(entry->handle), entry, link);
 		}
@@ -102,10 +102,10 @@ static struct entry *
 prefix_find(const char *prefix, hdb_handle_t *ret_handle)
 {
 	hdb_handle_t handle = confdb_handle_hash(prefix);
-	struct entry *entry = NULL;
+	struct entry *entry = nullptr;
 
 	while (handle == 0 || handle == OBJECT_PARENT_HANDLE
-	    || ((entry = entry_find(handle)) != NULL && strcmp(entry->prefix, prefix) != 0))
+	    || ((entry = entry_find(handle)) != nullptr && strcmp(entry->prefix, prefix) != 0))
 		handle++;
 	*ret_handle = handle;
 	return entry;
@@ -122,10 +122,10 @@ confdb_object_handle(const char *prefix)
 		return OBJECT_PARENT_HANDLE;
 	table_lock();
 	entry = prefix_find(prefix, &handle);
-	if (entry == NULL) {
+	if (entry == nullptr) {
 		if (table.count < table.size || table_grow())
 			entry = client_malloc(sizeof *entry + size);
-		if (entry != NULL) {
+		if (entry != nullptr) {
 			entry->handle = handle;
 			memcpy(entry->prefix, prefix, size);
 			LIST_INSERT_HEAD(slot(handle), entry, link);
@@ -134,7 +134,7 @@ confdb_object_handle(const char *prefix)
 			handle = 0;
 		}
 	}
-	if (entry != NULL)
+	if (entry != nullptr)
 		entry->scan = table.scan;
 	table_unlock();
 	return handle;
@@ -150,10 +150,10 @@ confdb_handle_known(hdb_handle_t object, char ret_prefix[CONFDB_PATH_SIZE])
 		return CS_OK;
 	table_lock();
 	entry = entry_find(object);
-	if (entry != NULL)
+	if (entry != nullptr)
 		memcpy(ret_prefix, entry->prefix, strlen(entry->prefix) + 1);
 	table_unlock();
-	return entry == NULL ? CS_ERR_ACCESS : CS_OK;
+	return entry == nullptr ? CS_ERR_ACCESS : CS_OK;
 }
 
 static void
@@ -172,7 +172,7 @@ confdb_object_forget(const char *prefix)
 
 	table_lock();
 	entry = prefix_find(prefix, &handle);
-	if (entry != NULL)
+	if (entry != nullptr)
 		entry_drop(entry);
 	table_unlock();
 }
@@ -185,7 +185,7 @@ confdb_objects_end(void)
 		while (!LIST_EMPTY(&table.slots[i]))
 			entry_drop(LIST_FIRST(&table.slots[i]));
 	client_free(table.slots);
-	table.slots = NULL;
+	table.slots = nullptr;
 	table.size = 0;
 	table.scan_at = SCAN_FIRST;
 	table_unlock();
@@ -216,7 +216,7 @@ confdb_scan_found(const char *prefix)
 
 	table_lock();
 	entry = prefix_find(prefix, &handle);
-	if (entry != NULL)
+	if (entry != nullptr)
 		entry->scan = table.scan;
 	table_unlock();
 }
@@ -228,7 +228,7 @@ confdb_scan_end(bool complete)
 
 	table_lock();
 	for (size_t i = 0; i < table.size && complete; i++)
-		for (entry = LIST_FIRST(&table.slots[i]); entry != NULL; entry = next) {
+		for (entry = LIST_FIRST(&table.slots[i]); entry != nullptr; entry = next) {
 			next = LIST_NEXT(entry, link);
 			if (table.scan - entry->scan > 1)
 				entry_drop(entry);

@@ -27,7 +27,7 @@ place_find(const struct confdb *confdb, hdb_handle_t object, const void *name, s
 		error = CS_ERR_INVALID_PARAM;
 	if (error != CS_OK)
 		return error;
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = confdb_handle_prefix(confdb, object, ret_place->object);
 	prefix_len = strlen(ret_place->object);
@@ -68,7 +68,7 @@ cs_error_t
 confdb_key_create_typed(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     const char *key_name, const void *value, size_t value_len, confdb_value_types_t type)
 {
-	if (key_name == NULL)
+	if (key_name == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	return set(handle, parent_object_handle, key_name, strlen(key_name), value, value_len,
 	    type);
@@ -76,7 +76,7 @@ confdb_key_create_typed(confdb_handle_t handle, hdb_handle_t parent_object_handl
 
 cs_error_t
 confdb_key_replace(confdb_handle_t handle, hdb_handle_t parent_object_handle, const void *key_name,
-    size_t key_name_len, const void *old_value, size_t old_value_len, const void *new_value,
+    size_t key_name_len, const void *, size_t, const void *new_value,
     size_t new_value_len)
 {
 	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
@@ -86,8 +86,6 @@ confdb_key_replace(confdb_handle_t handle, hdb_handle_t parent_object_handle, co
 	size_t len;
 	cs_error_t error;
 
-	(void) old_value;
-	(void) old_value_len;
 	error = place_find(confdb, parent_object_handle, key_name, key_name_len, &place);
 	if (error != CS_OK)
 		return error;
@@ -100,14 +98,12 @@ confdb_key_replace(confdb_handle_t handle, hdb_handle_t parent_object_handle, co
 
 cs_error_t
 confdb_key_delete(confdb_handle_t handle, hdb_handle_t parent_object_handle, const void *key_name,
-    size_t key_name_len, const void *value, size_t value_len)
+    size_t key_name_len, const void *, size_t)
 {
 	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct place place;
 	cs_error_t error;
 
-	(void) value;
-	(void) value_len;
 	error = place_find(confdb, parent_object_handle, key_name, key_name_len, &place);
 	if (error != CS_OK)
 		return error;
@@ -120,12 +116,12 @@ add(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
     unsigned int *ret_value)
 {
 	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
-	uint8_t number[sizeof(uint64_t)] = { 0 };
+	uint8_t number[sizeof(uint64_t)] = {};
 	struct place place;
 	uint32_t type;
 	cs_error_t error;
 
-	if (ret_value == NULL)
+	if (ret_value == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = place_find(confdb, object, name, name_len, &place);
 	if (error != CS_OK)
@@ -177,7 +173,7 @@ value_hand_over(struct confdb_value *value, void *data, size_t *ret_len,
 	if (value->len <= CONFDB_VALUE_MAX) {
 		memcpy(data, value->data, value->len + 1);
 		*ret_len = value->len;
-		if (ret_type != NULL)
+		if (ret_type != nullptr)
 			*ret_type = value->type;
 		error = CS_OK;
 	}
@@ -192,10 +188,10 @@ confdb_key_get(confdb_handle_t handle, hdb_handle_t parent_object_handle, const 
 	struct confdb_value found;
 	cs_error_t error;
 
-	if (value == NULL || value_len == NULL)
+	if (value == nullptr || value_len == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = get(handle, parent_object_handle, key_name, key_name_len, &found);
-	return error == CS_OK ? value_hand_over(&found, value, value_len, NULL) : error;
+	return error == CS_OK ? value_hand_over(&found, value, value_len, nullptr) : error;
 }
 
 cs_error_t
@@ -205,7 +201,7 @@ confdb_key_get_typed(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	struct confdb_value found;
 	cs_error_t error;
 
-	if (key_name == NULL || value == NULL || value_len == NULL || type == NULL)
+	if (key_name == nullptr || value == nullptr || value_len == nullptr || type == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = get(handle, parent_object_handle, key_name, strlen(key_name), &found);
 	return error == CS_OK ? value_hand_over(&found, value, value_len, type) : error;
@@ -218,7 +214,7 @@ confdb_key_get_typed2(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	struct confdb_value found;
 	cs_error_t error;
 
-	if (key_name == NULL || value == NULL || value_len == NULL || type == NULL)
+	if (key_name == nullptr || value == nullptr || value_len == nullptr || type == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = get(handle, parent_object_handle, key_name, strlen(key_name), &found);
 	if (error != CS_OK)
@@ -263,19 +259,19 @@ iterate(confdb_handle_t handle, hdb_handle_t object, void *name, size_t *ret_nam
 	struct confdb_walk *walk;
 	cs_error_t error;
 
-	if (name == NULL)
+	if (name == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
 	walk = confdb_walk_get(confdb, object, CONFDB_WALK_KEYS);
-	error = walk == NULL ? CS_ERR_ACCESS : walk_next_key(confdb, walk, ret_value);
+	error = walk == nullptr ? CS_ERR_ACCESS : walk_next_key(confdb, walk, ret_value);
 	if (error == CS_OK) {
 		const char *found = walk->cursor.key + strlen(walk->cursor.prefix);
 
 		*ret_name_len = strlen(found);
 		memcpy(name, found, *ret_name_len + 1);
-	} else if (walk != NULL && error == CS_ERR_ACCESS) {
+	} else if (walk != nullptr && error == CS_ERR_ACCESS) {
 		confdb_walk_drop(walk);	/* there is no function that ends an iteration over keys */
 	}
 	(void) pthread_mutex_unlock(&confdb->lock);
@@ -289,10 +285,10 @@ confdb_key_iter(confdb_handle_t handle, hdb_handle_t parent_object_handle, void 
 	struct confdb_value found;
 	cs_error_t error;
 
-	if (key_name_len == NULL || value == NULL || value_len == NULL)
+	if (key_name_len == nullptr || value == nullptr || value_len == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = iterate(handle, parent_object_handle, key_name, key_name_len, &found);
-	return error == CS_OK ? value_hand_over(&found, value, value_len, NULL) : error;
+	return error == CS_OK ? value_hand_over(&found, value, value_len, nullptr) : error;
 }
 
 cs_error_t
@@ -303,7 +299,7 @@ confdb_key_iter_typed(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	size_t name_len;
 	cs_error_t error;
 
-	if (value == NULL || value_len == NULL || type == NULL)
+	if (value == nullptr || value_len == nullptr || type == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = iterate(handle, parent_object_handle, key_name, &name_len, &found);
 	return error == CS_OK ? value_hand_over(&found, value, value_len, type) : error;
@@ -317,7 +313,7 @@ confdb_key_iter_typed2(confdb_handle_t handle, hdb_handle_t parent_object_handle
 	size_t name_len;
 	cs_error_t error;
 
-	if (value == NULL || value_len == NULL || type == NULL)
+	if (value == nullptr || value_len == nullptr || type == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = iterate(handle, parent_object_handle, key_name, &name_len, &found);
 	if (error != CS_OK)

@@ -94,7 +94,7 @@ confdb_child_prefix(const char *parent, const char *name, unsigned int index,
 
 	if (len < 0 || (size_t) len >= CONFDB_PATH_SIZE)
 		return false;
-	if (strchr(name, '.') != NULL)
+	if (strchr(name, '.') != nullptr)
 		return index == 0;	/* a section of a list */
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
 		if (strcmp(ret_prefix, lists[i].prefix) == 0) {
@@ -112,7 +112,7 @@ confdb_name_valid(const char *name)
 {
 	const size_t len = strlen(name);
 
-	return len > 0 && len < CONFDB_PATH_SIZE && strchr(name, '.') == NULL;
+	return len > 0 && len < CONFDB_PATH_SIZE && strchr(name, '.') == nullptr;
 }
 
 bool
@@ -122,7 +122,7 @@ confdb_name_is_section(const char *parent, const char *name)
 	const size_t parent_len = strlen(parent);
 	char key[2 * CONFDB_PATH_SIZE];
 
-	if (dot == NULL || strchr(dot + 1, '.') != NULL)
+	if (dot == nullptr || strchr(dot + 1, '.') != nullptr)
 		return false;
 	(void) snprintf(key, sizeof key, "%s%s.", parent, name);
 	return list_entry_len(key, parent_len + (size_t) (dot + 1 - name)) > 0;
@@ -134,7 +134,7 @@ confdb_object_is_named(const struct confdb_object *object, const char *parent, c
 	const char *path = object->prefix + strlen(parent);
 	const size_t len = strlen(name);
 
-	if (strchr(name, '.') == NULL)
+	if (strchr(name, '.') == nullptr)
 		return strcmp(object->name, name) == 0;
 	return text_starts(path, name) && strcmp(path + len, ".") == 0;
 }

@@ -17,7 +17,6 @@
  */
 #ifndef LIB_CONFDB_NAMES_H
 #define LIB_CONFDB_NAMES_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #define CONFDB_PATH_SIZE	256u	/* of a prefix or a key, with its zero byte */

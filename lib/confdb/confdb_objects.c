@@ -15,11 +15,11 @@
 cs_error_t
 confdb_name_copy(const void *name, size_t len, char ret_name[CONFDB_PATH_SIZE])
 {
-	if (name == NULL)
+	if (name == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	while (len > 0 && ((const char *) name)[len - 1] == '\0')
 		len--;		/* some programs include the zero byte in the length */
-	if (len >= CONFDB_PATH_SIZE || memchr(name, '\0', len) != NULL)
+	if (len >= CONFDB_PATH_SIZE || memchr(name, '\0', len) != nullptr)
 		return CS_ERR_INVALID_PARAM;
 	memcpy(ret_name, name, len);
 	ret_name[len] = '\0';
@@ -54,7 +54,7 @@ confdb_walk_get(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kin
 	LIST_FOREACH(walk, &confdb->walks, link)
 		if (walk->object == object && walk->kind == kind)
 			return walk;
-	return NULL;
+	return nullptr;
 }
 
 /* Begins an iteration over `object`, or begins it again.  If the object has been destroyed, the
@@ -68,9 +68,9 @@ walk_begin(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kin
 
 	if (error != CS_OK)
 		return error;
-	if (walk == NULL) {
+	if (walk == nullptr) {
 		walk = client_malloc(sizeof *walk);
-		if (walk == NULL)
+		if (walk == nullptr)
 			return CS_ERR_NO_MEMORY;
 		walk->kind = kind;
 		walk->object = object;
@@ -109,7 +109,7 @@ walk_end(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
 {
 	struct confdb_walk *walk = confdb_walk_get(confdb, object, kind);
 
-	if (walk == NULL)
+	if (walk == nullptr)
 		return CS_ERR_ACCESS;
 	confdb_walk_drop(walk);
 	return CS_OK;
@@ -167,28 +167,28 @@ object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 	struct confdb_walk *walk;
 	cs_error_t error = CS_OK;
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
 	walk = confdb_walk_get(confdb, parent, kind);
-	if (walk == NULL) {	/* the 1.x generation starts the iteration with the first call */
+	if (walk == nullptr) {	/* the 1.x generation starts the iteration with the first call */
 		error = walk_begin(confdb, parent, kind);
 		walk = confdb_walk_get(confdb, parent, kind);
 	}
-	if (error == CS_OK && name != NULL)
+	if (error == CS_OK && name != nullptr)
 		error = name_check(walk->cursor.prefix, name);
 	while (error == CS_OK) {
-		error = name != NULL ? walk_next_named(confdb, walk, name) :
+		error = name != nullptr ? walk_next_named(confdb, walk, name) :
 		    confdb_walk_next(confdb, walk);
 		if (error != CS_OK
 		    || !confdb_child(walk->cursor.prefix, walk->cursor.key, ret_object))
 			continue;
 		memcpy(walk->passed, ret_object->prefix, sizeof walk->passed);
-		if (name == NULL
+		if (name == nullptr
 		    || confdb_object_is_named(ret_object, walk->cursor.prefix, name))
 			break;
 	}
-	if (error == CS_ERR_ACCESS && walk != NULL)
+	if (error == CS_ERR_ACCESS && walk != nullptr)
 		confdb_walk_drop(walk);	/* programs of the 1.x generation may rely on it */
 	(void) pthread_mutex_unlock(&confdb->lock);
 	return error == CS_OK ? handle_give(ret_object->prefix, ret_handle) : error;
@@ -202,7 +202,7 @@ walk_change(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	cs_error_t error;
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
 	error = change(confdb, parent, kind);
@@ -230,7 +230,7 @@ confdb_object_find(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	struct confdb_object object;
 	cs_error_t error;
 
-	if (object_handle == NULL)
+	if (object_handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = confdb_name_copy(object_name, object_name_len, name);
 	if (error == CS_OK)
@@ -258,9 +258,9 @@ confdb_object_iter(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	struct confdb_object object;
 	cs_error_t error;
 
-	if (object_handle == NULL || object_name == NULL || object_name_len == NULL)
+	if (object_handle == nullptr || object_name == nullptr || object_name_len == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	error = object_next(handle, parent_object_handle, CONFDB_WALK_OBJECTS, NULL, &object,
+	error = object_next(handle, parent_object_handle, CONFDB_WALK_OBJECTS, nullptr, &object,
 	    object_handle);
 	if (error == CS_OK) {
 		*object_name_len = strlen(object.name);
@@ -323,12 +323,12 @@ confdb_object_create(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	char parent[CONFDB_PATH_SIZE], name[CONFDB_PATH_SIZE];
 	cs_error_t error;
 
-	if (object_handle == NULL)
+	if (object_handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = confdb_name_copy(object_name, object_name_len, name);
 	if (error != CS_OK)
 		return error;
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = confdb_object_prefix(confdb, parent_object_handle, parent);
 	if (error == CS_OK)
@@ -383,7 +383,7 @@ confdb_object_destroy(confdb_handle_t handle, hdb_handle_t object_handle)
 	char prefix[CONFDB_PATH_SIZE];
 	cs_error_t error;
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = confdb_handle_prefix(confdb, object_handle, prefix);
 	if (error == CS_OK)
@@ -402,7 +402,7 @@ object_look(confdb_handle_t handle, hdb_handle_t object_handle, struct confdb_ob
 	char prefix[CONFDB_PATH_SIZE];
 	cs_error_t error;
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = confdb_handle_prefix(confdb, object_handle, prefix);
 	if (error == CS_OK && prefix[0] == '\0')
@@ -422,7 +422,7 @@ confdb_object_parent_get(confdb_handle_t handle, hdb_handle_t object_handle,
 	struct confdb_object object;
 	cs_error_t error;
 
-	if (parent_object_handle == NULL)
+	if (parent_object_handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = object_look(handle, object_handle, &object, parent);
 	return error == CS_OK ? handle_give(parent, parent_object_handle) : error;
@@ -436,7 +436,7 @@ confdb_object_name_get(confdb_handle_t handle, hdb_handle_t object_handle, char 
 	struct confdb_object object;
 	cs_error_t error;
 
-	if (object_name == NULL || object_name_len == NULL)
+	if (object_name == nullptr || object_name_len == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = object_look(handle, object_handle, &object, parent);
 	if (error != CS_OK)

@@ -46,10 +46,10 @@ key_add(struct confdb_track *track, const char *key)
 	SIGNALS_DEFER;
 	char *copy;
 
-	if (tfind(key, &track->keys, key_compare) != NULL)
+	if (tfind(key, &track->keys, key_compare) != nullptr)
 		return true;
 	copy = client_strdup(key);
-	if (copy != NULL && tsearch(copy, &track->keys, key_compare) != NULL)
+	if (copy != nullptr && tsearch(copy, &track->keys, key_compare) != nullptr)
 		return true;
 	client_free(copy);
 	return false;
@@ -62,7 +62,7 @@ key_remove(struct confdb_track *track, const char *key)
 	void *node = tfind(key, &track->keys, key_compare);
 	char *copy;
 
-	if (node == NULL || client_heap_is_interrupted())
+	if (node == nullptr || client_heap_is_interrupted())
 		return false;
 	copy = *(char **) node;
 	(void) tdelete(key, &track->keys, key_compare);
@@ -77,7 +77,7 @@ keys_drop(struct confdb_track *track)
 
 	if (!client_heap_is_interrupted())
 		tdestroy(track->keys, free);
-	track->keys = NULL;
+	track->keys = nullptr;
 }
 
 static void
@@ -155,10 +155,10 @@ reload_follow(struct confdb *confdb)
 	LIST_FOREACH(track, &confdb->tracks, link)
 		if (track->is_reload)
 			return CS_OK;
-	if (confdb->callbacks.confdb_reload_notify_fn == NULL)
+	if (confdb->callbacks.confdb_reload_notify_fn == nullptr)
 		return CS_OK;
 	track = client_calloc(1, sizeof *track);
-	if (track == NULL)
+	if (track == nullptr)
 		return CS_ERR_NO_MEMORY;
 	track->is_reload = true;
 	memcpy(track->prefix, RELOAD_KEY, sizeof RELOAD_KEY);
@@ -178,10 +178,10 @@ confdb_track_changes(confdb_handle_t handle, hdb_handle_t object_handle, unsigne
 
 	if (depth != CONFDB_TRACK_DEPTH_ONE && depth != CONFDB_TRACK_DEPTH_RECURSIVE)
 		return CS_ERR_INVALID_PARAM;
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	track = client_calloc(1, sizeof *track);
-	if (track == NULL)
+	if (track == nullptr)
 		return CS_ERR_NO_MEMORY;
 	track->recursive = depth == CONFDB_TRACK_DEPTH_RECURSIVE;
 	error = confdb_object_prefix(confdb, object_handle, track->prefix);
@@ -208,10 +208,10 @@ confdb_stop_track_changes(confdb_handle_t handle)
 	struct confdb_track *track;
 	cs_error_t error = CS_OK;
 
-	if (confdb == NULL)
+	if (confdb == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
-	while (error == CS_OK && (track = LIST_FIRST(&confdb->tracks)) != NULL) {
+	while (error == CS_OK && (track = LIST_FIRST(&confdb->tracks)) != nullptr) {
 		error = cmap_call_untrack(&confdb->calls, track->id);
 		track_drop(track);
 	}
@@ -229,7 +229,7 @@ struct reach {			/* of one tracker */
 	char prefix[CONFDB_PATH_SIZE], top[CONFDB_PATH_SIZE];
 };
 
-static _Thread_local const char *event_key;	/* whose callbacks run in this thread */
+static thread_local const char *event_key;	/* whose callbacks run in this thread */
 
 static struct confdb_track *
 track_find(struct confdb *confdb, uint64_t cookie)
@@ -239,7 +239,7 @@ track_find(struct confdb *confdb, uint64_t cookie)
 	LIST_FOREACH(track, &confdb->tracks, link)
 		if (track->cookie == cookie)
 			return track;
-	return NULL;
+	return nullptr;
 }
 
 /* Finds the object in `parent` that contains the key.  Returns false when it is out of reach. */
@@ -261,7 +261,7 @@ outermost_empty(const struct confdb_track *track, const struct reach *reach, con
 
 	memcpy(parent, reach->top, sizeof parent);
 	while (object_on_way(reach, parent, key, &object)) {
-		if (tfind(object.prefix, &track->keys, prefix_compare) == NULL)
+		if (tfind(object.prefix, &track->keys, prefix_compare) == nullptr)
 			return strlen(object.prefix);
 		memcpy(parent, object.prefix, sizeof parent);
 	}
@@ -278,10 +278,10 @@ key_note(struct confdb *confdb, const struct reach *reach, const char *key, bool
 
 	client_lock_reading(&confdb->lock);
 	track = track_find(confdb, reach->cookie);
-	if (track != NULL && added) {
+	if (track != nullptr && added) {
 		len = outermost_empty(track, reach, key);
 		(void) key_add(track, key);	/* without memory, its end will not be noticed */
-	} else if (track != NULL && key_remove(track, key)) {
+	} else if (track != nullptr && key_remove(track, key)) {
 		len = outermost_empty(track, reach, key);
 	}
 	(void) pthread_mutex_unlock(&confdb->lock);
@@ -299,7 +299,7 @@ objects_began(struct confdb *confdb, confdb_handle_t handle, const struct reach 
 	char parent[CONFDB_PATH_SIZE];
 	struct confdb_object object;
 
-	if (first == 0 || notify == NULL)
+	if (first == 0 || notify == nullptr)
 		return false;
 	memcpy(parent, reach->top, sizeof parent);
 	while (object_on_way(reach, parent, key, &object) && !confdb_is_closed(handle)) {
@@ -329,13 +329,13 @@ objects_ended(struct confdb *confdb, confdb_handle_t handle, const struct reach 
 		memcpy(prefix, object.prefix, sizeof prefix);
 	while (strlen(prefix) >= last && !confdb_is_closed(handle)) {
 		confdb_object_split(prefix, &object, parent);
-		if (notify != NULL)
+		if (notify != nullptr)
 			CLIENT_OUTSIDE(notify(handle, confdb_object_handle(parent), object.name,
 			    strlen(object.name)));
 		confdb_object_forget(prefix);
 		memcpy(prefix, parent, sizeof prefix);
 	}
-	return notify != NULL;
+	return notify != nullptr;
 }
 
 static bool
@@ -352,7 +352,7 @@ key_changed(struct confdb *confdb, confdb_handle_t handle, const struct reach *r
 	while (confdb_child(object.prefix, event->key, &object))
 		;
 	name = event->key + strlen(object.prefix);
-	if (notify == NULL || confdb_is_closed(handle) || strcmp(name, CONFDB_MARK) == 0
+	if (notify == nullptr || confdb_is_closed(handle) || strcmp(name, CONFDB_MARK) == 0
 	    || (!reach->recursive && strcmp(object.prefix, reach->prefix) != 0))
 		return false;
 	if (object.prefix[0] != '\0')
@@ -375,7 +375,7 @@ reload_changed(const struct confdb *confdb, confdb_handle_t handle, const struct
 {
 	const confdb_reload_notify_fn_t notify = confdb->callbacks.confdb_reload_notify_fn;
 
-	if (event->head.new_len != 1 || notify == NULL)
+	if (event->head.new_len != 1 || notify == nullptr)
 		return false;
 	CLIENT_OUTSIDE(notify(handle, *(const uint8_t *) event->new_data != 0
 	    ? CONFDB_RELOAD_NOTIFY_START : CONFDB_RELOAD_NOTIFY_END));
@@ -403,7 +403,7 @@ key_report(struct confdb *confdb, confdb_handle_t handle, const struct reach *re
 bool
 confdb_event_is_in(const char *prefix)
 {
-	return event_key != NULL && strncmp(event_key, prefix, strlen(prefix)) == 0;
+	return event_key != nullptr && strncmp(event_key, prefix, strlen(prefix)) == 0;
 }
 
 bool
@@ -415,14 +415,14 @@ confdb_event(struct confdb *confdb, confdb_handle_t handle, const struct cmap_ev
 
 	client_lock_reading(&confdb->lock);
 	track = track_find(confdb, reach.cookie);
-	if (track != NULL) {
+	if (track != nullptr) {
 		reach.recursive = track->recursive;
 		memcpy(reach.prefix, track->prefix, sizeof reach.prefix);
 		memcpy(reach.top, track->top, sizeof reach.top);
 		is_reload = track->is_reload;
 	}
 	(void) pthread_mutex_unlock(&confdb->lock);
-	if (track == NULL)
+	if (track == nullptr)
 		return false;
 	return is_reload ? reload_changed(confdb, handle, event) :
 	    key_report(confdb, handle, &reach, event);

@@ -30,7 +30,7 @@ value_copy(confdb_value_types_t type, const void *data, size_t len, struct confd
 {
 	uint8_t *copy = client_malloc(len + 1);
 
-	if (copy == NULL)
+	if (copy == nullptr)
 		return CS_ERR_NO_MEMORY;
 	if (len > 0)
 		memcpy(copy, data, len);
@@ -116,7 +116,7 @@ value_store(const struct confdb *confdb, const char *key, const void *data, size
     uint32_t type)
 {
 	const char *dot = strrchr(key, '.');
-	const size_t prefix_len = dot != NULL ? (size_t) (dot + 1 - key) : 0;
+	const size_t prefix_len = dot != nullptr ? (size_t) (dot + 1 - key) : 0;
 
 	return cmap_call_set(&confdb->calls, key, prefix_len, data, len, type);
 }
@@ -152,7 +152,7 @@ confdb_value_set(const struct confdb *confdb, const char *key, const void *data,
 	size_t present_len;
 	cs_error_t error = CS_OK;
 
-	if ((data == NULL && len > 0) || type > CONFDB_VALUETYPE_ANY)
+	if ((data == nullptr && len > 0) || type > CONFDB_VALUETYPE_ANY)
 		return CS_ERR_INVALID_PARAM;
 	wanted = (uint32_t) type + CMAP_VALUETYPE_INT16;	/* Both have the same order. */
 	if (may_keep_type)

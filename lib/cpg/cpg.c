@@ -75,7 +75,7 @@ cpg_call(struct cpg *cpg, uint32_t function, const void *data, size_t len, void 
 cs_error_t
 cpg_name_check(const struct cpg_name *name, struct cpg_wire_name *ret_wire)
 {
-	if (name == NULL)
+	if (name == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	if (name->length > CPG_MAX_NAME_LENGTH)
 		return CS_ERR_NAME_TOO_LONG;
@@ -122,7 +122,7 @@ say_open(struct cpg *cpg)
 	struct cpg_wire_opened opened;
 	cs_error_t error;
 
-	if (cpg->model.cpg_totem_confchg_fn != NULL) {
+	if (cpg->model.cpg_totem_confchg_fn != nullptr) {
 		open.flags = CPG_WIRE_WANT_TOTEM;
 		if ((cpg->model.flags & CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
 			open.flags |= CPG_WIRE_WANT_INITIAL;
@@ -163,16 +163,16 @@ cpg_new(const cpg_model_v1_data_t *model, void *context, cpg_handle_t *ret_handl
 	struct cpg *cpg = client_calloc(1, sizeof *cpg);
 	cs_error_t error;
 
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_NO_MEMORY;
 	cpg->model = *model;
 	atomic_init(&cpg->session.context, context);
 	STAILQ_INIT(&cpg->own);
 	LIST_INIT(&cpg->zcb);
 	LIST_INIT(&cpg->partial);
-	(void) pthread_mutex_init(&cpg->lock, NULL);
-	(void) pthread_mutex_init(&cpg->large_lock, NULL);
-	(void) pthread_mutex_init(&cpg->join_lock, NULL);
+	(void) pthread_mutex_init(&cpg->lock, nullptr);
+	(void) pthread_mutex_init(&cpg->large_lock, nullptr);
+	(void) pthread_mutex_init(&cpg->join_lock, nullptr);
 	error = client_open("cpg", /* data_rings= */ true, &cpg->session.client);
 	if (error == CS_OK)
 		error = say_open(cpg);
@@ -189,9 +189,9 @@ cpg_model_initialize(cpg_handle_t *handle, cpg_model_t model, cpg_model_data_t *
 {
 	cpg_model_v1_data_t v1 = { .model = CPG_MODEL_V1 };
 
-	if (handle == NULL || model != CPG_MODEL_V1)
+	if (handle == nullptr || model != CPG_MODEL_V1)
 		return CS_ERR_INVALID_PARAM;
-	if (model_data != NULL)
+	if (model_data != nullptr)
 		memcpy(&v1, model_data, sizeof v1);
 	if ((v1.flags & ~(unsigned int) CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
 		return CS_ERR_INVALID_PARAM;
@@ -203,13 +203,13 @@ cpg_initialize(cpg_handle_t *handle, cpg_callbacks_t *callbacks)
 {
 	cpg_model_v1_data_t v1 = { .model = CPG_MODEL_V1 };
 
-	if (handle == NULL)
+	if (handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (callbacks != NULL) {
+	if (callbacks != nullptr) {
 		v1.cpg_deliver_fn = callbacks->cpg_deliver_fn;
 		v1.cpg_confchg_fn = callbacks->cpg_confchg_fn;
 	}
-	return cpg_new(&v1, NULL, handle);
+	return cpg_new(&v1, nullptr, handle);
 }
 
 /* This call makes the other members see a leave, not a death.  Afterwards this process can join
@@ -223,7 +223,7 @@ goodbye_say(struct cpg *cpg)
 	if (!client_enter(cpg))
 		return;
 	if (cpg_is_joined(cpg))
-		(void) cpg_call(cpg, CPG_CALL_FINALIZE, NULL, 0, &reply, sizeof reply);
+		(void) cpg_call(cpg, CPG_CALL_FINALIZE, nullptr, 0, &reply, sizeof reply);
 	client_leave(cpg);
 }
 
@@ -279,7 +279,7 @@ membership_set(cpg_handle_t handle, const struct cpg_name *group, bool joined)
 	struct cpg_wire_reply reply;
 	cs_error_t error;
 
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = cpg_name_check(group, &wire);
 	if (error == CS_OK) {
@@ -313,9 +313,9 @@ cpg_max_atomic_msgsize_get(cpg_handle_t handle, uint32_t *size)
 {
 	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
-	if (size == NULL)
+	if (size == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	*size = CPG_WIRE_ATOMIC_BYTES;
 	return CS_OK;
@@ -326,9 +326,9 @@ cpg_local_get(cpg_handle_t handle, unsigned int *local_nodeid)
 {
 	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
-	if (local_nodeid == NULL)
+	if (local_nodeid == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	*local_nodeid = cpg->node_id;
 	return CS_OK;
@@ -339,9 +339,9 @@ cpg_flow_control_state_get(cpg_handle_t handle, cpg_flow_control_state_t *flow_c
 {
 	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
-	if (flow_control_enabled == NULL)
+	if (flow_control_enabled == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	*flow_control_enabled = CPG_FLOW_CONTROL_DISABLED;
 	if (client_send_fill(cpg->session.client) >= FLOW_CONTROL_FILL
@@ -362,9 +362,9 @@ cpg_membership_get(cpg_handle_t handle, struct cpg_name *group_name,
 	struct cpg_wire_members members;
 	cs_error_t error;
 
-	if (member_list == NULL || member_list_entries == NULL)
+	if (member_list == nullptr || member_list_entries == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = cpg_name_check(group_name, &wire);
 	if (error == CS_OK)

@@ -10,10 +10,10 @@
 
 #include "lib/cpg/cpg_private.h"
 
-_Static_assert(sizeof(struct cpg_wire_address) == sizeof(struct cpg_address), "same layout");
-_Static_assert(offsetof(struct cpg_wire_address, reason) == offsetof(struct cpg_address, reason),
+static_assert(sizeof(struct cpg_wire_address) == sizeof(struct cpg_address), "same layout");
+static_assert(offsetof(struct cpg_wire_address, reason) == offsetof(struct cpg_address, reason),
     "same layout");
-_Static_assert(sizeof(struct cpg_wire_name) == sizeof(struct cpg_name), "same layout");
+static_assert(sizeof(struct cpg_wire_name) == sizeof(struct cpg_name), "same layout");
 
 enum outcome {
 	NOTHING_DUE,		/* the event needs no callback */
@@ -44,7 +44,7 @@ partial_find(struct cpg *cpg, uint32_t node_id, uint32_t pid)
 	LIST_FOREACH(partial, &cpg->partial, link)
 		if (partial->node_id == node_id && partial->pid == pid)
 			return partial;
-	return NULL;
+	return nullptr;
 }
 
 /* When another process of this node has our own pid in groups, the two are exchanged: so we find
@@ -66,7 +66,7 @@ call_deliver(struct cpg *cpg, cpg_handle_t handle, uint32_t node_id, uint32_t pi
 	/* Copy the name: a callback that dispatches may leave and join another group. */
 	struct cpg_name group = cpg->group;
 
-	if (cpg->model.cpg_deliver_fn != NULL)
+	if (cpg->model.cpg_deliver_fn != nullptr)
 		CLIENT_OUTSIDE(cpg->model.cpg_deliver_fn(handle, &group, node_id,
 		    cpg_pid_shown(cpg, node_id, pid), msg, len));
 }
@@ -88,12 +88,12 @@ partial_begin(struct cpg *cpg, const struct cpg_wire_deliver_part *head)
 {
 	struct cpg_partial *partial = partial_find(cpg, head->node_id, head->pid);
 
-	if (partial != NULL)	/* the sender has started again */
+	if (partial != nullptr)	/* the sender has started again */
 		partial_drop(partial);
 	if (head->total_bytes > CPG_WIRE_LARGE_BYTES_MAX)
 		return BROKEN;
 	partial = client_malloc(sizeof *partial + head->total_bytes);
-	if (partial == NULL)
+	if (partial == nullptr)
 		return NO_MEMORY;
 	*partial = (struct cpg_partial) { .node_id = head->node_id, .pid = head->pid,
 	    .late = (head->flags & CPG_WIRE_PART_LATE) != 0, .total = head->total_bytes };
@@ -123,7 +123,7 @@ on_part(struct cpg *cpg, cpg_handle_t handle, const uint8_t *data, size_t len)
 			return outcome;
 	}
 	partial = partial_find(cpg, head.node_id, head.pid);
-	if (partial == NULL)
+	if (partial == nullptr)
 		return NOTHING_DUE;
 	if (len > partial->total - partial->len) {
 		partial_drop(partial);
@@ -151,10 +151,10 @@ on_own(struct cpg *cpg, cpg_handle_t handle)
 
 	(void) pthread_mutex_lock(&cpg->lock);
 	own = STAILQ_FIRST(&cpg->own);
-	if (own != NULL)
+	if (own != nullptr)
 		STAILQ_REMOVE_HEAD(&cpg->own, link);
 	(void) pthread_mutex_unlock(&cpg->lock);
-	if (own == NULL)
+	if (own == nullptr)
 		return BROKEN;
 	call_deliver(cpg, handle, cpg->node_id, cpg->pid, own->data, own->len);
 	client_free(own);
@@ -174,7 +174,7 @@ partials_update(struct cpg *cpg, const struct cpg_address *left, size_t left_cou
 	for (size_t i = 0; i < left_count; i++) {
 		partial = partial_find(cpg, left[i].nodeid, left[i].pid);
 		/* The rest of the message may still come.  If not, the next join drops it. */
-		if (partial != NULL
+		if (partial != nullptr
 		    && !(partial->late && left[i].reason == CPG_REASON_NODEDOWN))
 			partial_drop(partial);
 		if (left[i].nodeid == cpg->node_id && left[i].pid == cpg->pid)
@@ -214,7 +214,7 @@ on_confchg(struct cpg *cpg, cpg_handle_t handle, uint8_t *data, size_t len)
 	cpg->group = group;
 	partials_update(cpg, left, head.left_count, head.joined_count);
 	pids_show(cpg, members, count);
-	if (cpg->model.cpg_confchg_fn != NULL)
+	if (cpg->model.cpg_confchg_fn != nullptr)
 		CLIENT_OUTSIDE(cpg->model.cpg_confchg_fn(handle, &group, members, head.member_count,
 		    left, head.left_count, joined, head.joined_count));
 	return DONE;
@@ -232,7 +232,7 @@ on_totem(const struct cpg *cpg, cpg_handle_t handle, const uint8_t *data, size_t
 	if (len - sizeof head != (size_t) head.member_count * sizeof(uint32_t))
 		return BROKEN;
 	ring = (struct cpg_ring_id) { .nodeid = head.ring_rep, .seq = head.ring_seq };
-	if (cpg->model.cpg_totem_confchg_fn != NULL)
+	if (cpg->model.cpg_totem_confchg_fn != nullptr)
 		CLIENT_OUTSIDE(cpg->model.cpg_totem_confchg_fn(handle, ring, head.member_count,
 		    (const uint32_t *) (const void *) (data + sizeof head)));
 	return DONE;

@@ -9,7 +9,7 @@
 
 #include "lib/cpg/cpg_private.h"
 
-_Static_assert(sizeof(struct cpg_wire_entry) == sizeof(struct cpg_iteration_description_t),
+static_assert(sizeof(struct cpg_wire_entry) == sizeof(struct cpg_iteration_description_t),
     "same layout");
 
 struct iteration {
@@ -37,7 +37,7 @@ append(const struct cpg *cpg, struct iteration *iteration, const struct cpg_wire
 	struct cpg_wire_entry *entry;
 
 	entry = client_realloc(iteration->entry, (count + 1) * sizeof *entry);
-	if (entry == NULL)
+	if (entry == nullptr)
 		return CS_ERR_NO_MEMORY;
 	memcpy(entry + iteration->count, page->entry, page->count * sizeof *entry);
 	for (size_t i = iteration->count; i < count; i++)
@@ -79,7 +79,7 @@ cpg_iteration_initialize(cpg_handle_t handle, cpg_iteration_type_t iteration_typ
 	struct iteration *iteration;
 	cs_error_t error;
 
-	if (cpg_iteration_handle == NULL || iteration_type < CPG_ITERATION_NAME_ONLY
+	if (cpg_iteration_handle == nullptr || iteration_type < CPG_ITERATION_NAME_ONLY
 	    || iteration_type > CPG_ITERATION_ALL)
 		return CS_ERR_INVALID_PARAM;
 	if (iteration_type == CPG_ITERATION_ONE_GROUP) {
@@ -87,12 +87,12 @@ cpg_iteration_initialize(cpg_handle_t handle, cpg_iteration_type_t iteration_typ
 		if (error != CS_OK)
 			return error;
 	}
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	iteration = client_calloc(1, sizeof *iteration);
-	if (iteration == NULL)
+	if (iteration == nullptr)
 		return CS_ERR_NO_MEMORY;
-	(void) pthread_mutex_init(&iteration->lock, NULL);
+	(void) pthread_mutex_init(&iteration->lock, nullptr);
 	error = fetch(cpg, iteration, &ask);
 	if (error == CS_OK)
 		error = client_handle_new(&iterations, iteration, cpg_iteration_handle);
@@ -108,7 +108,7 @@ cpg_iteration_next(cpg_iteration_handle_t handle, struct cpg_iteration_descripti
 	void *object;
 	cs_error_t error;
 
-	if (description == NULL)
+	if (description == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = client_handle_get(&iterations, handle, &object);
 	if (error != CS_OK)

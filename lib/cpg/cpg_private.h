@@ -17,7 +17,6 @@
 #ifndef LIB_CPG_PRIVATE_H
 #define LIB_CPG_PRIVATE_H
 #include <pthread.h>
-#include <stdbool.h>
 #include <sys/queue.h>
 
 #pragma GCC visibility push(default)
@@ -30,7 +29,7 @@
 struct cpg_own {
 	STAILQ_ENTRY(cpg_own) link;
 	size_t len;
-	_Alignas(16) uint8_t data[] __attribute__((counted_by(len)));
+	alignas(16) uint8_t data[] __attribute__((counted_by(len)));
 };
 
 /* The parts of another process's large message that have come so far. */
@@ -39,13 +38,13 @@ struct cpg_partial {
 	uint32_t node_id, pid;
 	bool late;
 	size_t len, total;
-	_Alignas(16) uint8_t data[] __attribute__((counted_by(total)));
+	alignas(16) uint8_t data[] __attribute__((counted_by(total)));
 };
 
 struct cpg_zcb {
 	LIST_ENTRY(cpg_zcb) link;
 	size_t size;
-	_Alignas(16) uint8_t data[] __attribute__((counted_by(size)));
+	alignas(16) uint8_t data[] __attribute__((counted_by(size)));
 };
 
 struct cpg {

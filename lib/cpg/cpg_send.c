@@ -26,7 +26,7 @@ iov_total(const struct iovec *iov, unsigned int iov_len)
 	size_t total = 0;
 
 	for (unsigned int i = 0; i < iov_len; i++) {
-		if (iov[i].iov_base == NULL && iov[i].iov_len > 0)
+		if (iov[i].iov_base == nullptr && iov[i].iov_len > 0)
 			return SIZE_MAX;
 		if (iov[i].iov_len > SIZE_MAX - 1 - total)
 			return SIZE_MAX - 1;
@@ -47,7 +47,7 @@ send_whole(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 		if (ckd_add(&bytes, iov_len, 1) || ckd_mul(&bytes, bytes, sizeof *parts))
 			return CS_ERR_NO_MEMORY;
 		parts = client_malloc(bytes);
-		if (parts == NULL)
+		if (parts == nullptr)
 			return CS_ERR_NO_MEMORY;
 	}
 	parts[0] = (struct iovec) { .iov_base = &head, .iov_len = sizeof head };
@@ -74,8 +74,8 @@ own_new(const struct iovec *iov, unsigned int iov_len, size_t total)
 	struct cpg_own *own = client_malloc(sizeof *own + total);
 	size_t at = 0;
 
-	if (own == NULL)
-		return NULL;
+	if (own == nullptr)
+		return nullptr;
 	own->len = total;
 	for (unsigned int i = 0; i < iov_len; i++) {
 		if (iov[i].iov_len == 0)
@@ -104,10 +104,10 @@ own_unqueue(struct cpg *cpg, struct cpg_own *own)
 	STAILQ_FOREACH(queued, &cpg->own, link)
 		if (queued == own)
 			break;
-	if (queued != NULL)
+	if (queued != nullptr)
 		STAILQ_REMOVE(&cpg->own, own, cpg_own, link);
 	(void) pthread_mutex_unlock(&cpg->lock);
-	return queued != NULL;
+	return queued != nullptr;
 }
 
 /* CS_ERR_TRY_AGAIN: the ring had no room even for the first part. */
@@ -162,7 +162,7 @@ send_large(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 	struct cpg_own *own = own_new(iov, iov_len, total);
 	cs_error_t error = CS_ERR_TRY_AGAIN;
 
-	if (own == NULL)
+	if (own == nullptr)
 		return CS_ERR_NO_MEMORY;
 	client_lock_reading(&cpg->large_lock);
 	for (unsigned int i = 0; i < LARGE_TRIES && error == CS_ERR_TRY_AGAIN; i++) {
@@ -172,7 +172,7 @@ send_large(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 		own_queue(cpg, own);
 		error = parts_end(cpg, guarantee);
 		if (error != CS_OK && !own_unqueue(cpg, own)) {
-			own = NULL;	/* the daemon ended after the message was ordered */
+			own = nullptr;	/* the daemon ended after the message was ordered */
 			break;
 		}
 	}
@@ -187,7 +187,7 @@ mcast(struct cpg *cpg, cpg_guarantee_t guarantee, const struct iovec *iov, unsig
 {
 	size_t total;
 
-	if (guarantee > CPG_TYPE_SAFE || (iov == NULL && iov_len > 0) || iov_len > PARTS_MAX)
+	if (guarantee > CPG_TYPE_SAFE || (iov == nullptr && iov_len > 0) || iov_len > PARTS_MAX)
 		return CS_ERR_INVALID_PARAM;
 	total = iov_total(iov, iov_len);
 	if (total == SIZE_MAX)
@@ -209,7 +209,7 @@ cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, const struct io
 {
 	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	return mcast(cpg, guarantee, iovec, iov_len);
 }
@@ -227,7 +227,7 @@ zcb_find(struct cpg *cpg, const void *at)
 		if (address >= (uintptr_t) zcb->data
 		    && address - (uintptr_t) zcb->data <= zcb->size)
 			return zcb;
-	return NULL;
+	return nullptr;
 }
 
 cs_error_t
@@ -236,19 +236,19 @@ cpg_zcb_alloc(cpg_handle_t handle, size_t size, void **buffer)
 	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct cpg_zcb *zcb;
 
-	if (buffer == NULL)
+	if (buffer == nullptr)
 		return CS_ERR_INVALID_PARAM;
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	zcb = size > CPG_WIRE_LARGE_BYTES_MAX ? NULL : client_malloc(sizeof *zcb + size);
-	if (zcb != NULL) {
+	zcb = size > CPG_WIRE_LARGE_BYTES_MAX ? nullptr : client_malloc(sizeof *zcb + size);
+	if (zcb != nullptr) {
 		zcb->size = size;
 		(void) pthread_mutex_lock(&cpg->lock);
 		LIST_INSERT_HEAD(&cpg->zcb, zcb, link);
 		(void) pthread_mutex_unlock(&cpg->lock);
 		*buffer = zcb->data;
 	}
-	return zcb != NULL ? CS_OK : CS_ERR_NO_MEMORY;
+	return zcb != nullptr ? CS_OK : CS_ERR_NO_MEMORY;
 }
 
 cs_error_t
@@ -257,16 +257,16 @@ cpg_zcb_free(cpg_handle_t handle, void *buffer)
 	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct cpg_zcb *zcb;
 
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	(void) pthread_mutex_lock(&cpg->lock);
 	zcb = zcb_find(cpg, buffer);
-	if (zcb != NULL && buffer == zcb->data)
+	if (zcb != nullptr && buffer == zcb->data)
 		LIST_REMOVE(zcb, link);
 	else
-		zcb = NULL;
+		zcb = nullptr;
 	(void) pthread_mutex_unlock(&cpg->lock);
-	if (zcb == NULL)
+	if (zcb == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	client_free(zcb);
 	return CS_OK;
@@ -280,11 +280,11 @@ cpg_zcb_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, void *msg, 
 	const struct cpg_zcb *zcb;
 	bool inside;
 
-	if (cpg == NULL)
+	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	(void) pthread_mutex_lock(&cpg->lock);
 	zcb = zcb_find(cpg, msg);
-	inside = zcb != NULL
+	inside = zcb != nullptr
 	    && msg_len <= zcb->size - ((uintptr_t) msg - (uintptr_t) zcb->data);
 	(void) pthread_mutex_unlock(&cpg->lock);
 	return inside ? mcast(cpg, guarantee, &iov, 1) : CS_ERR_INVALID_PARAM;

@@ -14,8 +14,8 @@
 #include <corosync/ipc/link.h>
 #include "lib/client/session.h"
 
-_Static_assert(COROSYNC_CLIENT_CALL_MAX == IPC_CALL_BYTES_MAX, "what the header promises");
-_Static_assert(COROSYNC_CLIENT_REPLY_MAX == IPC_REPLY_BYTES_MAX, "what the header promises");
+static_assert(COROSYNC_CLIENT_CALL_MAX == IPC_CALL_BYTES_MAX, "what the header promises");
+static_assert(COROSYNC_CLIENT_REPLY_MAX == IPC_REPLY_BYTES_MAX, "what the header promises");
 
 struct connection {
 	struct session session;
@@ -31,10 +31,10 @@ corosync_client_connect(corosync_client_handle_t *handle, const char *service,
 {
 	struct connection *connection;
 
-	if (handle == NULL || service == NULL || service[0] == '\0')
+	if (handle == nullptr || service == nullptr || service[0] == '\0')
 		return CS_ERR_INVALID_PARAM;
 	connection = client_calloc(1, sizeof *connection);
-	if (connection == NULL)
+	if (connection == nullptr)
 		return CS_ERR_NO_MEMORY;
 	connection->on_event = on_event;
 	connection->context = context;
@@ -77,12 +77,12 @@ corosync_client_call(corosync_client_handle_t handle, uint32_t function, const v
 	size_t got = 0;
 	cs_error_t error;
 
-	if ((data == NULL && len > 0) || (reply == NULL && reply_size > 0))
+	if ((data == nullptr && len > 0) || (reply == nullptr && reply_size > 0))
 		return CS_ERR_INVALID_PARAM;
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	error = call(session->client, function, &iov, reply, reply_size, &got);
-	if (reply_len != NULL)
+	if (reply_len != nullptr)
 		*reply_len = got;
 	return error;
 }
@@ -94,9 +94,9 @@ corosync_client_send(corosync_client_handle_t handle, uint32_t function, const v
 	SESSION_USE(const struct session *session, &handles, handle);
 	const struct iovec iov = ipc_iov(data, len);
 
-	if (data == NULL && len > 0)
+	if (data == nullptr && len > 0)
 		return CS_ERR_INVALID_PARAM;
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	if (client_is_behind(session->client))
 		return CS_ERR_TRY_AGAIN;
@@ -116,7 +116,7 @@ connection_event(void *object, corosync_client_handle_t handle, const struct cli
 {
 	const struct connection *connection = object;
 
-	if (connection->on_event != NULL)
+	if (connection->on_event != nullptr)
 		CLIENT_OUTSIDE(connection->on_event(handle, record->function, record->data,
 		    record->len, connection->context));
 	return CS_OK;

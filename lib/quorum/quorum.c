@@ -40,12 +40,12 @@ state_get(quorum_handle_t handle, bool waits, struct quorum_wire_state *ret_stat
 static cs_error_t
 callbacks_take(struct quorum *quorum, quorum_model_t model, const quorum_model_data_t *data)
 {
-	quorum_model_v0_data_t v0 = { .quorum_notify_fn = NULL };
-	quorum_model_v1_data_t v1 = { .quorum_notify_fn = NULL };
+	quorum_model_v0_data_t v0 = { .quorum_notify_fn = nullptr };
+	quorum_model_v1_data_t v1 = { .quorum_notify_fn = nullptr };
 
 	if (model != QUORUM_MODEL_V0 && model != QUORUM_MODEL_V1)
 		return CS_ERR_INVALID_PARAM;
-	if (data == NULL)
+	if (data == nullptr)
 		return CS_OK;
 	if (model == QUORUM_MODEL_V0) {
 		memcpy(&v0, data, sizeof v0);
@@ -66,10 +66,10 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 	struct quorum *quorum;
 	cs_error_t error;
 
-	if (handle == NULL)
+	if (handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	quorum = client_calloc(1, sizeof *quorum);
-	if (quorum == NULL)
+	if (quorum == nullptr)
 		return CS_ERR_NO_MEMORY;
 	error = callbacks_take(quorum, model, model_data);
 	if (error != CS_OK) {
@@ -86,7 +86,7 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 		(void) session_end(&handles, *handle);
 		return error;
 	}
-	if (quorum_type != NULL)
+	if (quorum_type != nullptr)
 		*quorum_type = state.type;
 	return CS_OK;
 }
@@ -96,11 +96,11 @@ quorum_initialize(quorum_handle_t *handle, quorum_callbacks_t *callbacks, uint32
 {
 	quorum_model_v0_data_t data = {
 		.model = QUORUM_MODEL_V0,
-		.quorum_notify_fn = callbacks != NULL ? callbacks->quorum_notify_fn : NULL,
+		.quorum_notify_fn = callbacks != nullptr ? callbacks->quorum_notify_fn : nullptr,
 	};
 
 	return quorum_model_initialize(handle, QUORUM_MODEL_V0,
-	    (quorum_model_data_t *) (void *) &data, quorum_type, NULL);
+	    (quorum_model_data_t *) (void *) &data, quorum_type, nullptr);
 }
 
 cs_error_t
@@ -136,7 +136,7 @@ event_nodes(const struct quorum *quorum, quorum_handle_t handle, const struct cl
 	    / sizeof *list;
 	struct quorum_wire_nodes head;
 
-	if (quorum->nodes_v1 == NULL || record->len < sizeof head)
+	if (quorum->nodes_v1 == nullptr || record->len < sizeof head)
 		return false;
 	memcpy(&head, record->data, sizeof head);
 	if (record->len - sizeof head != sizeof *list * ((uint64_t) head.member_count
@@ -162,14 +162,14 @@ event_quorum(const struct quorum *quorum, quorum_handle_t handle,
 	memcpy(&head, record->data, sizeof head);
 	if (record->len - sizeof head != (uint64_t) head.member_count * sizeof *from.list)
 		return false;
-	if (quorum->notify_v0 != NULL)
+	if (quorum->notify_v0 != nullptr)
 		CLIENT_OUTSIDE(quorum->notify_v0(handle, head.quorate, head.ring_seq,
 		    head.member_count, from.list));
-	if (quorum->notify_v1 != NULL)
+	if (quorum->notify_v1 != nullptr)
 		CLIENT_OUTSIDE(quorum->notify_v1(handle, head.quorate,
 		    (struct quorum_ring_id) { head.ring_rep, head.ring_seq }, head.member_count,
 		    from.list));
-	return quorum->notify_v0 != NULL || quorum->notify_v1 != NULL;
+	return quorum->notify_v0 != nullptr || quorum->notify_v1 != nullptr;
 }
 
 /* Events without a callback are skipped, and so are those of a later daemon. */
@@ -199,7 +199,7 @@ quorum_getquorate(quorum_handle_t handle, int *quorate)
 	struct quorum_wire_state state;
 	cs_error_t error;
 
-	if (quorate == NULL)
+	if (quorate == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = state_get(handle, /* waits= */ true, &state);
 	if (error == CS_OK)
@@ -218,5 +218,5 @@ quorum_trackstart(quorum_handle_t handle, unsigned int flags)
 cs_error_t
 quorum_trackstop(quorum_handle_t handle)
 {
-	return session_track(&handles, handle, QUORUM_CALL_UNTRACK, NULL, 0);
+	return session_track(&handles, handle, QUORUM_CALL_UNTRACK, nullptr, 0);
 }

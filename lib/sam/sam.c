@@ -45,7 +45,7 @@ sam_put(cs_error_t error)
 	const sigset_t before = sam.signals;
 
 	(void) pthread_mutex_unlock(&sam.lock);
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	(void) pthread_sigmask(SIG_SETMASK, &before, nullptr);
 	return error;
 }
 
@@ -168,13 +168,13 @@ sam_register(unsigned int *instance_id)
 		if (error != CS_OK)
 			return sam_put(error);
 	}
-	page = mmap(NULL, sizeof *sam.page, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
-	    0);
+	page = mmap(nullptr, sizeof *sam.page, PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (page == MAP_FAILED)
 		return sam_put(CS_ERR_LIBRARY);
 	sam.page = page;
 	sam_crash_watch(&sam);		/* each instance inherits it */
-	(void) fflush(NULL);		/* otherwise each instance would print the buffers */
+	(void) fflush(nullptr);		/* otherwise each instance would print the buffers */
 	r = sam_supervise(&sam, &instance);
 	if (r < 0) {
 		(void) munmap(page, sizeof *sam.page);
@@ -182,7 +182,7 @@ sam_register(unsigned int *instance_id)
 		return sam_put(CS_ERR_LIBRARY);
 	}
 	sam.stage = SAM_REGISTERED;
-	if (instance_id != NULL)
+	if (instance_id != nullptr)
 		*instance_id = instance;
 	return keys_wait(sam_put(CS_OK));
 }
@@ -218,7 +218,7 @@ sam_start(void)
 	 * it with its supervisor. */
 	(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
 	error = keys_wait(start_ask());
-	if (error == CS_OK && sam.callback != NULL && sam_check_begin(&sam) < 0) {
+	if (error == CS_OK && sam.callback != nullptr && sam_check_begin(&sam) < 0) {
 		sam_lock();
 		(void) sam_put(sam_ask(&sam, SAM_ASK_STOP, 0, -1));
 		error = CS_ERR_NO_RESOURCES;
@@ -287,7 +287,7 @@ sam_warn_signal_set(int warn_signal)
 cs_error_t
 sam_data_getsize(size_t *size)
 {
-	if (size == NULL)
+	if (size == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
@@ -299,7 +299,7 @@ sam_data_getsize(size_t *size)
 cs_error_t
 sam_data_restore(void *data, size_t size)
 {
-	if (data == NULL)
+	if (data == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
@@ -316,7 +316,7 @@ sam_data_store(const void *data, size_t size)
 
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
-	if (data == NULL)
+	if (data == nullptr)
 		size = 0;
 	if (size > 0)
 		error = sam_data_new(data, size, &fd);

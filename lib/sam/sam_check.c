@@ -66,7 +66,7 @@ callback_run(sam_hc_callback_t callback, const sigset_t *signals)
 	(void) sigorset(&mask, &mask, signals);
 	(void) pthread_sigmask(SIG_SETMASK, &mask, &before);
 	result = callback();
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	(void) pthread_sigmask(SIG_SETMASK, &before, nullptr);
 	return result;
 }
 
@@ -89,7 +89,7 @@ check_run(void *argument)
 		}
 		sam_check_send(sam);
 	} while (quarter_wait(round, clock_now_ns() + quarter_ns));
-	return NULL;
+	return nullptr;
 }
 
 int
@@ -104,10 +104,10 @@ sam_check_begin(const struct sam *sam)
 	check.on = true;
 	check.round++;
 	check.signals = before;
-	r = pthread_create(&check.thread, NULL, check_run, (void *) (uintptr_t) check.round);
+	r = pthread_create(&check.thread, nullptr, check_run, (void *) (uintptr_t) check.round);
 	check.on = r == 0;
 	(void) pthread_mutex_unlock(&check.lock);
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	(void) pthread_sigmask(SIG_SETMASK, &before, nullptr);
 	return -r;
 }
 
@@ -131,5 +131,5 @@ sam_check_end(void)
 	if (pthread_equal(thread, pthread_self()) != 0)
 		(void) pthread_detach(thread);
 	else
-		(void) pthread_join(thread, NULL);
+		(void) pthread_join(thread, nullptr);
 }

@@ -72,7 +72,7 @@ is_directory_of_replica(int fd)
 static bool
 descriptors_give_back(int keep_fd)
 {
-	_Alignas(struct entry) char buffer[4096];
+	alignas(struct entry) char buffer[4096];
 	const int nothing = descriptor_lift(open("/proc/self/stat", O_PATH | O_CLOEXEC));
 	const int list = descriptor_lift(open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 	bool released = true;
@@ -117,13 +117,12 @@ crash_report(int number, bool released)
 	(void) sam_message_send(&crash_sam->channel, &message, -1, /* wait= */ false);
 	/* Let the supervisor run first: it may need this processor, and ending a process takes
 	 * long. */
-	(void) poll(NULL, 0, HANDOVER_MS);
+	(void) poll(nullptr, 0, HANDOVER_MS);
 }
 
 static void
-on_crash(int number, siginfo_t *info, void *context)
+on_crash(int number, siginfo_t *info, void *)
 {
-	(void) context;
 	/* A child that the program made with vfork() shares `crashing`, and must not set it. */
 	if (getpid() == crash_sam->pid) {
 		/* If another thread crashes, too, it waits for the end of the process. */
@@ -143,7 +142,7 @@ void
 sam_crash_watch(const struct sam *sam)
 {
 	static const int crash[] = { SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP, SIGSYS };
-	static _Alignas(16) char stack[STACK_BYTES];
+	static alignas(16) char stack[STACK_BYTES];
 	const stack_t ours = { .ss_sp = stack, .ss_size = sizeof stack };
 	struct sigaction action = { .sa_flags = 0 }, present;
 	stack_t before;
@@ -151,13 +150,13 @@ sam_crash_watch(const struct sam *sam)
 	crash_sam = sam;
 	crashing = false;
 	/* Without a stack of its own, the handler cannot run after a stack overflow. */
-	if (sigaltstack(NULL, &before) == 0 && (before.ss_flags & SS_DISABLE) != 0)
-		(void) sigaltstack(&ours, NULL);
+	if (sigaltstack(nullptr, &before) == 0 && (before.ss_flags & SS_DISABLE) != 0)
+		(void) sigaltstack(&ours, nullptr);
 	action.sa_sigaction = on_crash;
 	action.sa_flags = (int) (SA_SIGINFO | SA_RESETHAND | SA_NODEFER | SA_ONSTACK);
 	(void) sigemptyset(&action.sa_mask);
 	for (size_t i = 0; i < sizeof crash / sizeof crash[0]; i++)
-		if (sigaction(crash[i], NULL, &present) == 0
+		if (sigaction(crash[i], nullptr, &present) == 0
 		    && (present.sa_flags & SA_SIGINFO) == 0 && present.sa_handler == SIG_DFL)
-			(void) sigaction(crash[i], &action, NULL);
+			(void) sigaction(crash[i], &action, nullptr);
 }

@@ -146,7 +146,7 @@ connect_step(struct sam_daemon *daemon, uint64_t now_ns)
 {
 	cs_error_t error;
 
-	if (daemon->client == NULL) {
+	if (daemon->client == nullptr) {
 		if (now_ns < daemon->next_ns)
 			return false;
 		error = client_open_begin("sam", /* data_rings= */ false, &daemon->client);
@@ -174,7 +174,7 @@ sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns)
 		events_read(daemon, now_ns);
 	/* A ping that finds the ring full counts as unanswered. */
 	if (sam_ping_step(&daemon->ping, now_ns))
-		(void) client_send(daemon->client, SAM_RECORD_PING, NULL, 0);
+		(void) client_send(daemon->client, SAM_RECORD_PING, nullptr, 0);
 	assume(daemon, now_ns);
 	outage_update(daemon);
 	if (daemon->ended && !sam_daemon_is_awaited(daemon, now_ns)) {
@@ -190,7 +190,7 @@ sam_daemon_is_awaited(const struct sam_daemon *daemon, uint64_t now_ns)
 {
 	if (daemon->ended && !daemon->welcome)
 		return false;
-	if (daemon->client == NULL)
+	if (daemon->client == nullptr)
 		return daemon->next_ns == 0;
 	return daemon->asked_ns != 0 && now_ns < daemon->asked_ns + SAM_SHOW_NS;
 }
@@ -198,7 +198,7 @@ sam_daemon_is_awaited(const struct sam_daemon *daemon, uint64_t now_ns)
 void
 sam_daemon_hurry(struct sam_daemon *daemon)
 {
-	if (daemon->client == NULL && daemon->refused_ns == 0 && !daemon->ended)
+	if (daemon->client == nullptr && daemon->refused_ns == 0 && !daemon->ended)
 		daemon->next_ns = 0;
 }
 
@@ -223,7 +223,7 @@ sam_daemon_forget_outages(struct sam_daemon *daemon)
 bool
 sam_daemon_has_answered(const struct sam_daemon *daemon)
 {
-	if (daemon->client == NULL)
+	if (daemon->client == nullptr)
 		return !daemon->outage;		/* It has refused the connection. */
 	return daemon->asked_ns == 0;
 }
@@ -231,11 +231,11 @@ sam_daemon_has_answered(const struct sam_daemon *daemon)
 uint64_t
 sam_daemon_deadline(const struct sam_daemon *daemon)
 {
-	uint64_t deadline_ns = daemon->client == NULL ? daemon->next_ns : SAM_NEVER;
+	uint64_t deadline_ns = daemon->client == nullptr ? daemon->next_ns : SAM_NEVER;
 
 	if (daemon->assumed && daemon->lost_ns != 0 && patience_end(daemon) < deadline_ns)
 		deadline_ns = patience_end(daemon);
-	if (daemon->ended && daemon->client != NULL)
+	if (daemon->ended && daemon->client != nullptr)
 		deadline_ns = daemon->asked_ns + SAM_SHOW_NS;
 	if (daemon->unsent_ns != 0 && daemon->unsent_ns + RETRY_NS < deadline_ns)
 		deadline_ns = daemon->unsent_ns + RETRY_NS;
@@ -249,7 +249,7 @@ sam_daemon_fd(const struct sam_daemon *daemon)
 {
 	int fd = -1;
 
-	if (daemon->client != NULL)
+	if (daemon->client != nullptr)
 		(void) client_fd(daemon->client, &fd);
 	return fd;
 }

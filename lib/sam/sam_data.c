@@ -34,7 +34,7 @@ limit_signal_forget(void)
 
 	(void) sigemptyset(&limit);
 	(void) sigaddset(&limit, SIGXFSZ);
-	(void) sigtimedwait(&limit, NULL, &now);
+	(void) sigtimedwait(&limit, nullptr, &now);
 }
 
 cs_error_t
@@ -91,18 +91,18 @@ sam_data_copy(void *to, const void *from, size_t size)
 int
 sam_data_take(struct sam_data *data, int fd, size_t size)
 {
-	void *map = NULL;
+	void *map = nullptr;
 	struct stat st;
 
 	if (size > 0) {
 		/* Reading a mapping behind the end of its file would raise SIGBUS. */
 		if (fstat(fd, &st) < 0 || st.st_size < 0 || (size_t) st.st_size != size)
 			return -EINVAL;
-		map = mmap(NULL, size, PROT_READ, MAP_SHARED, fd, 0);
+		map = mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, 0);
 		if (map == MAP_FAILED)
 			return -errno;
 	}
-	if (data->map != NULL)
+	if (data->map != nullptr)
 		(void) munmap(data->map, data->size);
 	*data = (struct sam_data) { .map = map, .size = size };
 	return 0;

@@ -25,7 +25,7 @@ is_connection(int fd)
 		return false;
 	peer.sun_path[sizeof peer.sun_path - 1] = '\0';
 	return memcmp(peer.sun_path, prefix, sizeof prefix - 1) == 0
-	    || strstr(peer.sun_path, IPC_SOCKET_DIR IPC_FILE_PREFIX) != NULL;
+	    || strstr(peer.sun_path, IPC_SOCKET_DIR IPC_FILE_PREFIX) != nullptr;
 }
 
 /* The descriptors stay open: the library that made them replaces them in each instance. */
@@ -35,9 +35,9 @@ sam_inherited_hang_up(void)
 	DIR *directory = opendir("/proc/self/fd");
 	const struct dirent *entry;
 
-	if (directory == NULL)
+	if (directory == nullptr)
 		return;
-	while ((entry = readdir(directory)) != NULL) {
+	while ((entry = readdir(directory)) != nullptr) {
 		char *end;
 		int fd = (int) strtol(entry->d_name, &end, 10);
 

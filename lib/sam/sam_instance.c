@@ -21,7 +21,7 @@
 
 #define SIGNALS_ON	UINT32_C(1)	/* no signal has the number 0 */
 
-static _Thread_local struct client_heir **heirs_wanted;
+static thread_local struct client_heir **heirs_wanted;
 
 struct client_heir **
 corosync_client_heirs(void)
@@ -60,8 +60,8 @@ void
 sam_signals_end(const struct sam_signals *signals)
 {
 	(void) close(signals->fd);
-	(void) sigaction(SIGCHLD, &signals->child_action, NULL);
-	(void) pthread_sigmask(SIG_SETMASK, &signals->mask, NULL);
+	(void) sigaction(SIGCHLD, &signals->child_action, nullptr);
+	(void) pthread_sigmask(SIG_SETMASK, &signals->mask, nullptr);
 }
 
 bool
@@ -73,8 +73,8 @@ sam_signal_is_ignored(pid_t pid, int number)
 
 	proc_read(pid, "status", text, sizeof text);
 	mask = strstr(text, label);
-	return mask != NULL
-	    && (strtoull(mask + sizeof label - 1, NULL, 16) >> (number - 1) & 1) != 0;
+	return mask != nullptr
+	    && (strtoull(mask + sizeof label - 1, nullptr, 16) >> (number - 1) & 1) != 0;
 }
 
 /* The process discards its signals until it has set SIGNALS_ON.  Until then it takes those of the
@@ -108,7 +108,7 @@ signals_take(const struct sam *sam)
 	sigset_t all;
 
 	(void) sigfillset(&all);
-	for (int number; (number = sigtimedwait(&all, NULL, &now)) > 0;)
+	for (int number; (number = sigtimedwait(&all, nullptr, &now)) > 0;)
 		sam_signal_missed(sam, number);
 	passed = __atomic_exchange_n(&sam->page->signals, SIGNALS_ON, __ATOMIC_SEQ_CST);
 	for (int number = 1; number < SAM_SIGNAL_COUNT; number++)
@@ -146,7 +146,7 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
     int present_fd, struct sam_instance *ret_instance, uint32_t *ret_number)
 {
 	const pid_t supervisor = getpid();
-	struct client_heir *heirs = NULL;
+	struct client_heir *heirs = nullptr;
 	struct sam_channel channel;
 	struct sam_instance instance;
 	int r = sam_channel_pair(&instance.channel, &channel);
@@ -157,7 +157,7 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
 		(void) sam_instance_go(&instance, number);
 	heirs_wanted = &heirs;
 	instance.pid = fork();
-	heirs_wanted = NULL;
+	heirs_wanted = nullptr;
 	if (instance.pid == 0) {
 		(void) close(instance.channel.fd);
 		if (present_fd >= 0)
@@ -165,7 +165,7 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
 		sam->channel = channel;
 		if (!number_wait(sam, supervisor, ret_number))
 			_exit(1);
-		for (; heirs != NULL; heirs = heirs->next)
+		for (; heirs != nullptr; heirs = heirs->next)
 			heirs->begin();
 		signals_take(sam);
 		sam_signals_end(signals);
@@ -184,7 +184,7 @@ void
 sam_sentinel_begin(struct sam_sentinel *sentinel, const struct sam *sam)
 {
 	const pid_t supervisor = getpid();
-	const pid_t pid = getenv("INVOCATION_ID") != NULL ? fork() : -1;
+	const pid_t pid = getenv("INVOCATION_ID") != nullptr ? fork() : -1;
 
 	if (pid == 0) {
 		sam_sentinel_run(sam->page, supervisor);

@@ -75,7 +75,7 @@ descriptor_of(struct msghdr *head)
 	const struct cmsghdr *cmsg = CMSG_FIRSTHDR(head);
 	int fd = -1;
 
-	if (cmsg != NULL && cmsg->cmsg_level == SOL_SOCKET && cmsg->cmsg_type == SCM_RIGHTS
+	if (cmsg != nullptr && cmsg->cmsg_level == SOL_SOCKET && cmsg->cmsg_type == SCM_RIGHTS
 	    && cmsg->cmsg_len == CMSG_LEN(sizeof fd))
 		memcpy(&fd, CMSG_DATA(cmsg), sizeof fd);
 	return descriptor_lift(fd);
@@ -109,13 +109,13 @@ sam_word_wait(uint32_t *word, uint32_t value, long ns)
 {
 	const struct futex_time limit = { .ns = ns };
 
-	(void) syscall(SYS_futex, word, FUTEX_WAIT, value, &limit, NULL, 0);
+	(void) syscall(SYS_futex, word, FUTEX_WAIT, value, &limit, nullptr, 0);
 }
 
 void
 sam_word_wake(uint32_t *word)
 {
-	(void) syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
+	(void) syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, nullptr, nullptr, 0);
 }
 
 /* --- questions --- */

@@ -29,7 +29,6 @@
 #define LIB_SAM_PRIVATE_H
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -60,7 +59,7 @@ struct sam_page {			/* shared by the supervisor and the instances; atomic */
 	uint32_t unshown;		/* a futex: the daemon is about to update the keys */
 	uint32_t check_wanted;		/* the next health check must wake the supervisor */
 	uint32_t missed;		/* bit N: signal N came before the instance ran */
-	_Alignas(8) uint64_t noted_ns[SAM_SIGNAL_COUNT];	/* when the sentinel got each one */
+	alignas(8) uint64_t noted_ns[SAM_SIGNAL_COUNT];	/* when the sentinel got each one */
 };
 
 struct sam_data {			/* of the last sam_data_store() */

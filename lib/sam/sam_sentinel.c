@@ -28,7 +28,7 @@ sam_sentinel_run(struct sam_page *page, pid_t supervisor)
 	(void) setpgid(0, 0);
 	(void) prctl(PR_SET_NAME, "sam-sentinel");
 	while (getppid() == supervisor) {
-		const int number = sigwaitinfo(&all, NULL);
+		const int number = sigwaitinfo(&all, nullptr);
 
 		if (number > 0 && number < SAM_SIGNAL_COUNT)
 			__atomic_store_n(&page->noted_ns[number], clock_now_ns(), __ATOMIC_SEQ_CST);

@@ -50,11 +50,11 @@ spare_end(pid_t pid)
 	if (pid == 0)
 		return;
 	(void) kill(pid, SIGKILL);
-	(void) waitpid(pid, NULL, 0);
+	(void) waitpid(pid, nullptr, 0);
 }
 
 /* exit() would run the program's functions, and print what it has buffered. */
-__attribute__((noreturn)) static void
+[[noreturn]] static void
 leave(struct supervisor *s, bool failed)
 {
 	sam_report_end(s, failed);
@@ -354,7 +354,7 @@ others_reap(const struct supervisor *s)
 
 	while (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid != 0
 	    && !is_known_child(s, info.si_pid)) {
-		(void) waitpid(info.si_pid, NULL, WNOHANG);
+		(void) waitpid(info.si_pid, nullptr, WNOHANG);
 		info.si_pid = 0;
 	}
 }
@@ -365,17 +365,17 @@ children_look(struct supervisor *s)
 	int status;
 
 	for (size_t i = 0; i < GONE_MAX; i++)
-		if (s->gone[i] != 0 && waitpid(s->gone[i], NULL, WNOHANG) != 0)
+		if (s->gone[i] != 0 && waitpid(s->gone[i], nullptr, WNOHANG) != 0)
 			s->gone[i] = 0;
 	if (s->holder_pid != 0 && !is_known_child(s, s->holder_pid))
 		s->holder_pid = 0;
-	if (s->dropped_pid != 0 && waitpid(s->dropped_pid, NULL, WNOHANG) != 0)
+	if (s->dropped_pid != 0 && waitpid(s->dropped_pid, nullptr, WNOHANG) != 0)
 		s->dropped_pid = 0;
-	if (s->spare.pid != 0 && waitpid(s->spare.pid, NULL, WNOHANG) != 0) {
+	if (s->spare.pid != 0 && waitpid(s->spare.pid, nullptr, WNOHANG) != 0) {
 		(void) close(s->spare.channel.fd);
 		s->spare.pid = 0;
 	}
-	if (s->sentinel.pid != 0 && waitpid(s->sentinel.pid, NULL, WNOHANG) != 0)
+	if (s->sentinel.pid != 0 && waitpid(s->sentinel.pid, nullptr, WNOHANG) != 0)
 		s->sentinel.pid = 0;
 	others_reap(s);
 	if (s->now.pid == 0 || waitpid(s->now.pid, &status, WNOHANG) != s->now.pid)
@@ -530,7 +530,7 @@ sleep_until_event(struct supervisor *s)
 	if (deadline_ns > 3600 * SEC_NS)
 		deadline_ns = 3600 * SEC_NS;	/* an hour fits into each time_t */
 	timeout = clock_timespec(deadline_ns);
-	(void) ppoll(pollers, sizeof pollers / sizeof pollers[0], &timeout, NULL);
+	(void) ppoll(pollers, sizeof pollers / sizeof pollers[0], &timeout, nullptr);
 }
 
 /* Returns 1 when the next instance is due, and 0 in an instance. */

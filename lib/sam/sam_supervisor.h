@@ -6,7 +6,6 @@
 #ifndef LIB_SAM_SUPERVISOR_H
 #define LIB_SAM_SUPERVISOR_H
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <corosync/ipc/sam_wire.h>

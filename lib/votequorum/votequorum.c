@@ -16,8 +16,8 @@
 #include "lib/client/session.h"
 
 /* Lists of nodes are passed on as they came. */
-_Static_assert(sizeof(votequorum_node_t) == sizeof(struct vq_wire_state), "same layout");
-_Static_assert(offsetof(votequorum_node_t, state) == offsetof(struct vq_wire_state, state),
+static_assert(sizeof(votequorum_node_t) == sizeof(struct vq_wire_state), "same layout");
+static_assert(offsetof(votequorum_node_t, state) == offsetof(struct vq_wire_state, state),
     "same layout");
 
 struct votequorum {
@@ -36,12 +36,12 @@ votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callb
 {
 	struct votequorum *votequorum;
 
-	if (handle == NULL)
+	if (handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	votequorum = client_calloc(1, sizeof *votequorum);
-	if (votequorum == NULL)
+	if (votequorum == nullptr)
 		return CS_ERR_NO_MEMORY;
-	if (callbacks != NULL)
+	if (callbacks != nullptr)
 		votequorum->callbacks = *callbacks;
 	return session_begin(&handles, &votequorum->session, "votequorum", /* data_rings= */ false,
 	    handle);
@@ -50,8 +50,8 @@ votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callb
 cs_error_t
 votequorum_model_initialize(votequorum_handle_t *handle, votequorum_model_v1_data_t *model_data)
 {
-	if (model_data == NULL)
-		return votequorum_initialize(handle, NULL);
+	if (model_data == nullptr)
+		return votequorum_initialize(handle, nullptr);
 	if (model_data->model != VOTEQUORUM_MODEL_V1)
 		return CS_ERR_INVALID_PARAM;
 	return votequorum_initialize(handle, &(votequorum_callbacks_t) {
@@ -95,7 +95,7 @@ list_of(const struct client_record *record, size_t head_len, uint32_t count, siz
 	const union { const void *data; uint8_t *bytes; } from = { record->data };
 
 	return record->len - head_len == (uint64_t) count * entry_len ? from.bytes + head_len
-	    : NULL;
+	    : nullptr;
 }
 
 static bool
@@ -105,11 +105,11 @@ event_nodes(const votequorum_callbacks_t *callbacks, uint64_t handle,
 	struct vq_wire_nodes head;
 	uint32_t *list;
 
-	if (callbacks->votequorum_nodelist_notify_fn == NULL || record->len < sizeof head)
+	if (callbacks->votequorum_nodelist_notify_fn == nullptr || record->len < sizeof head)
 		return false;
 	memcpy(&head, record->data, sizeof head);
 	list = list_of(record, sizeof head, head.count, sizeof *list);
-	if (list == NULL)
+	if (list == nullptr)
 		return false;
 	CLIENT_OUTSIDE(callbacks->votequorum_nodelist_notify_fn(handle, head.context,
 	    (votequorum_ring_id_t) { head.ring_rep, head.ring_seq }, head.count, list));
@@ -123,11 +123,11 @@ event_quorum(const votequorum_callbacks_t *callbacks, uint64_t handle,
 	struct vq_wire_quorum head;
 	votequorum_node_t *list;
 
-	if (callbacks->votequorum_quorum_notify_fn == NULL || record->len < sizeof head)
+	if (callbacks->votequorum_quorum_notify_fn == nullptr || record->len < sizeof head)
 		return false;
 	memcpy(&head, record->data, sizeof head);
 	list = list_of(record, sizeof head, head.count, sizeof *list);
-	if (list == NULL)
+	if (list == nullptr)
 		return false;
 	CLIENT_OUTSIDE(callbacks->votequorum_quorum_notify_fn(handle, head.context, head.quorate,
 	    head.count, list));
@@ -140,7 +140,7 @@ event_expected(const votequorum_callbacks_t *callbacks, uint64_t handle,
 {
 	struct vq_wire_expected head;
 
-	if (callbacks->votequorum_expectedvotes_notify_fn == NULL || record->len != sizeof head)
+	if (callbacks->votequorum_expectedvotes_notify_fn == nullptr || record->len != sizeof head)
 		return false;
 	memcpy(&head, record->data, sizeof head);
 	CLIENT_OUTSIDE(callbacks->votequorum_expectedvotes_notify_fn(handle, head.context,
@@ -180,7 +180,7 @@ votequorum_getinfo(votequorum_handle_t handle, unsigned int nodeid, struct voteq
 	struct vq_wire_info found;
 	cs_error_t error;
 
-	if (info == NULL)
+	if (info == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	error = session_call(&handles, handle, VQ_CALL_INFO, &iov, 1, &found, sizeof found);
 	if (error != CS_OK)
@@ -214,7 +214,7 @@ votequorum_trackstart(votequorum_handle_t handle, uint64_t context, unsigned int
 cs_error_t
 votequorum_trackstop(votequorum_handle_t handle)
 {
-	return session_track(&handles, handle, VQ_CALL_UNTRACK, NULL, 0);
+	return session_track(&handles, handle, VQ_CALL_UNTRACK, nullptr, 0);
 }
 
 /* --- changing votes --- */
@@ -241,7 +241,7 @@ votequorum_setvotes(votequorum_handle_t handle, unsigned int nodeid, unsigned in
 static bool
 name_copy(const char *name, char copy[VQ_WIRE_NAME_BYTES])
 {
-	if (name == NULL || name[0] == '\0' || strlen(name) >= VOTEQUORUM_QDEVICE_MAX_NAME_LEN)
+	if (name == nullptr || name[0] == '\0' || strlen(name) >= VOTEQUORUM_QDEVICE_MAX_NAME_LEN)
 		return false;
 	(void) snprintf(copy, VQ_WIRE_NAME_BYTES, "%s", name);
 	return true;
@@ -307,19 +307,14 @@ unsupported(votequorum_handle_t handle)
 }
 
 cs_error_t
-votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int nodeid, uint32_t *size,
-    void *extra_info)
+votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int, uint32_t *,
+    void *)
 {
-	(void) nodeid;
-	(void) size;
-	(void) extra_info;
 	return unsupported(handle);
 }
 
 cs_error_t
-votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t size, const void *extra_info)
+votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t, const void *)
 {
-	(void) size;
-	(void) extra_info;
 	return unsupported(handle);
 }

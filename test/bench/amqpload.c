@@ -120,7 +120,7 @@ fields_get(const uint8_t *list, uint32_t *fields)
 static void
 frame_take(const struct peer *peer, const uint8_t *frame, size_t size)
 {
-	uint32_t fields[FIELDS_MAX] = { 0 };
+	uint32_t fields[FIELDS_MAX] = {};
 
 	if (size == 8)
 		return;
@@ -195,8 +195,8 @@ main(int argc, char **argv)
 
 	if (argc != 5)
 		errx(2, "usage: amqpload PRODUCER_ADDRESS CONSUMER_ADDRESS SECONDS BYTES");
-	duration = strtod(argv[3], NULL);
-	body_bytes = strtoul(argv[4], NULL, 10);
+	duration = strtod(argv[3], nullptr);
+	body_bytes = strtoul(argv[4], nullptr, 10);
 	if (duration <= 0 || body_bytes < 4 || body_bytes > BODY_BYTES_MAX)
 		errx(2, "SECONDS must be positive, and BYTES from 4 to %d.", BODY_BYTES_MAX);
 	peer_open(&producer, argv[1], NO);

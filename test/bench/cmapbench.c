@@ -51,7 +51,7 @@ cmap_open(void)
 	cs_error_t error;
 
 	for (int i = 0; (error = cmap_initialize(&cmap)) != CS_OK && i < 400; i++)
-		(void) nanosleep(&pause, NULL);
+		(void) nanosleep(&pause, nullptr);
 	must(error, "cmap_initialize");
 	return cmap;
 }
@@ -124,15 +124,9 @@ iterate_median(cmap_handle_t cmap, unsigned long keys, int with_values)
 }
 
 static void
-on_change(cmap_handle_t cmap, cmap_track_handle_t track, int32_t event, const char *key,
-    struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *events)
+on_change(cmap_handle_t, cmap_track_handle_t, int32_t, const char *,
+    struct cmap_notify_value, struct cmap_notify_value, void *events)
 {
-	(void) cmap;
-	(void) track;
-	(void) event;
-	(void) key;
-	(void) new_value;
-	(void) old_value;
 	++*(unsigned long *) events;
 }
 
@@ -199,9 +193,9 @@ changes(cmap_handle_t cmap, unsigned long keys, unsigned long trackers, double s
 int
 main(int argc, char **argv)
 {
-	const double seconds = argc > 1 ? strtod(argv[1], NULL) : 2;
-	const unsigned long keys = argc > 2 ? strtoul(argv[2], NULL, 10) : 10000;
-	const unsigned long trackers = argc > 3 ? strtoul(argv[3], NULL, 10) : 0;
+	const double seconds = argc > 1 ? strtod(argv[1], nullptr) : 2;
+	const unsigned long keys = argc > 2 ? strtoul(argv[2], nullptr, 10) : 10000;
+	const unsigned long trackers = argc > 3 ? strtoul(argv[3], nullptr, 10) : 0;
 	const cmap_handle_t cmap = cmap_open();
 
 	gets_and_sets(cmap, seconds);

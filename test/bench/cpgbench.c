@@ -47,7 +47,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -147,7 +146,7 @@ ms(uint64_t ns)
 	return (double) ns / 1e6;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 integrity(const char *what, uint32_t node_id, uint64_t number)
 {
 	fprintf(stderr, "cpgbench: %s: node %" PRIu32 " number %" PRIu64 "\n", what, node_id,
@@ -231,19 +230,19 @@ daemon_ns(void)
 
 	(void) snprintf(path, sizeof path, "/proc/%lu/task", options.watch);
 	tasks = opendir(path);
-	while (tasks != NULL && (entry = readdir(tasks)) != NULL) {
+	while (tasks != nullptr && (entry = readdir(tasks)) != nullptr) {
 		uint64_t ns = 0;
 		FILE *file;
 
 		(void) snprintf(path, sizeof path, "/proc/%lu/task/%s/schedstat", options.watch,
 		    entry->d_name);
-		if (entry->d_name[0] == '.' || (file = fopen(path, "r")) == NULL)
+		if (entry->d_name[0] == '.' || (file = fopen(path, "r")) == nullptr)
 			continue;
 		if (fscanf(file, "%" SCNu64, &ns) == 1)
 			sum += ns;
 		(void) fclose(file);
 	}
-	if (tasks != NULL)
+	if (tasks != nullptr)
 		(void) closedir(tasks);
 	return sum;
 }
@@ -326,14 +325,11 @@ data_take(const struct head *head, const uint8_t *msg)
 }
 
 static void
-on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
+on_deliver(cpg_handle_t, const struct cpg_name *, uint32_t node_id, uint32_t,
     void *msg, size_t len)
 {
 	struct head head = head_read(msg, len, node_id);
 
-	(void) handle;
-	(void) group;
-	(void) pid;
 	switch (head.kind) {
 	case KIND_START:
 		start_take(head.number);
@@ -351,14 +347,10 @@ on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, 
 
 /* After the start no process may join, and none may leave before all end messages have arrived. */
 static void
-on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t member_count, const struct cpg_address *left, size_t left_count,
-    const struct cpg_address *joined, size_t joined_count)
+on_config(cpg_handle_t, const struct cpg_name *, const struct cpg_address *members,
+    size_t member_count, const struct cpg_address *, size_t left_count,
+    const struct cpg_address *, size_t joined_count)
 {
-	(void) handle;
-	(void) group;
-	(void) left;
-	(void) joined;
 	if (bench.started && (joined_count > 0 || (left_count > 0
 	    && bench.ends < options.senders)))
 		integrity("the membership changed", bench.node_id, bench.messages);
@@ -446,19 +438,19 @@ send_all(void *unused)
 
 	while ((now = now_ns()) < bench.end_ns) {
 		if (now < bench.start_ns || !data_send())
-			(void) nanosleep(&again, NULL);
+			(void) nanosleep(&again, nullptr);
 		else
 			bench.last_send_ns = now;
 	}
 	while (!try_send(KIND_END, bench.sent, HEAD_BYTES))
-		(void) nanosleep(&again, NULL);
+		(void) nanosleep(&again, nullptr);
 	return unused;
 }
 
 static void
 sender_start(void)
 {
-	int error = pthread_create(&bench.sender, NULL, send_all, NULL);
+	int error = pthread_create(&bench.sender, nullptr, send_all, nullptr);
 
 	if (error != 0) {
 		fprintf(stderr, "cpgbench: pthread_create: %s\n", strerror(error));
@@ -540,10 +532,10 @@ connect_and_join(void)
 	group.length = (uint32_t) strlen(group.value);
 	for (int i = 0; i < 3000; i++) {
 		error = cpg_model_initialize(&bench.handle, CPG_MODEL_V1,
-		    (cpg_model_data_t *) &model, NULL);
+		    (cpg_model_data_t *) &model, nullptr);
 		if (error == CS_OK)
 			break;
-		(void) poll(NULL, 0, 10);
+		(void) poll(nullptr, 0, 10);
 	}
 	must("cpg_model_initialize", error);
 	must("cpg_local_get", cpg_local_get(bench.handle, &node_id));
@@ -551,7 +543,7 @@ connect_and_join(void)
 		integrity("node id too large", node_id, 0);
 	bench.node_id = node_id;
 	while ((error = cpg_join(bench.handle, &group)) == CS_ERR_TRY_AGAIN)
-		(void) poll(NULL, 0, 10);
+		(void) poll(nullptr, 0, 10);
 	must("cpg_join", error);
 	must("cpg_fd_get", cpg_fd_get(bench.handle, &bench.fd));
 	bench.last_ns = now_ns();
@@ -609,7 +601,7 @@ count_map(const char *path)
 	void *map = MAP_FAILED;
 
 	if (fd >= 0 && ftruncate(fd, sizeof(uint64_t)) == 0)
-		map = mmap(NULL, sizeof(uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+		map = mmap(nullptr, sizeof(uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	if (map == MAP_FAILED) {
 		perror(path);
 		exit(2);
@@ -635,21 +627,21 @@ static void
 options_read(int argc, char **argv)
 {
 	static const struct option known[] = {
-		{ "mode", required_argument, NULL, 'm' },
-		{ "members", required_argument, NULL, 'n' },
-		{ "senders", required_argument, NULL, 's' },
-		{ "size", required_argument, NULL, 'b' },
-		{ "seconds", required_argument, NULL, 't' },
-		{ "warm", required_argument, NULL, 'w' },
-		{ "watch", required_argument, NULL, 'p' },
-		{ "count", required_argument, NULL, 'c' },
-		{ "group", required_argument, NULL, 'g' },
-		{ "every", required_argument, NULL, 'e' },
-		{ NULL, 0, NULL, 0 },
+		{ "mode", required_argument, nullptr, 'm' },
+		{ "members", required_argument, nullptr, 'n' },
+		{ "senders", required_argument, nullptr, 's' },
+		{ "size", required_argument, nullptr, 'b' },
+		{ "seconds", required_argument, nullptr, 't' },
+		{ "warm", required_argument, nullptr, 'w' },
+		{ "watch", required_argument, nullptr, 'p' },
+		{ "count", required_argument, nullptr, 'c' },
+		{ "group", required_argument, nullptr, 'g' },
+		{ "every", required_argument, nullptr, 'e' },
+		{ nullptr, 0, nullptr, 0 },
 	};
 	int c;
 
-	while ((c = getopt_long(argc, argv, "", known, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "", known, nullptr)) != -1) {
 		switch (c) {
 		case 'm': options.mode = mode_read(optarg); break;
 		case 'n': options.members = (unsigned long) number(optarg, 1, NODES_MAX); break;
@@ -683,7 +675,7 @@ main(int argc, char **argv)
 	while (bench.ends < options.senders || bench.snapshots < 2)
 		step();
 	if (bench.sending)
-		(void) pthread_join(bench.sender, NULL);
+		(void) pthread_join(bench.sender, nullptr);
 	result_print();
 	(void) cpg_finalize(bench.handle);
 	return EXIT_SUCCESS;

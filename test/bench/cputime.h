@@ -17,7 +17,7 @@ cpu_ns(pid_t pid)
 
 	(void) snprintf(path, sizeof path, "/proc/%ld/schedstat", (long) pid);
 	stat = fopen(path, "r");
-	if (stat == NULL || fscanf(stat, "%lf", &ns) != 1) {
+	if (stat == nullptr || fscanf(stat, "%lf", &ns) != 1) {
 		fprintf(stderr, "process %ld has ended\n", (long) pid);
 		exit(1);
 	}

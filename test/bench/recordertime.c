@@ -18,7 +18,6 @@
  * time in ns of all windows with the recorder.
  */
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,7 +45,7 @@ static cmap_handle_t cmap;
 
 struct sample { double messages, records, cpu_ns, at_ns; };
 
-static _Noreturn void
+[[noreturn]] static void
 fail(const char *what)
 {
 	fprintf(stderr, "recordertime: %s\n", what);
@@ -63,10 +62,10 @@ program_start(pid_t pid)
 
 	(void) snprintf(path, sizeof path, "/proc/%ld/maps", (long) pid);
 	maps = fopen(path, "r");
-	if (maps == NULL || fgets(line, sizeof line, maps) == NULL)
+	if (maps == nullptr || fgets(line, sizeof line, maps) == nullptr)
 		fail("a daemon does not run");
 	(void) fclose(maps);
-	return strtoull(line, NULL, 16);
+	return strtoull(line, nullptr, 16);
 }
 
 static void
@@ -119,7 +118,7 @@ records_written(void)
 static struct sample
 sample_take(void)
 {
-	struct sample s = { 0 };
+	struct sample s = {};
 	struct timespec now;
 	uint64_t messages;
 
@@ -143,7 +142,7 @@ window(bool on, long ms)
 
 	recorder_switch(on);
 	first = sample_take();
-	(void) nanosleep(&span, NULL);
+	(void) nanosleep(&span, nullptr);
 	last = sample_take();
 	return (struct sample) { last.messages - first.messages, last.records - first.records,
 	    last.cpu_ns - first.cpu_ns, last.at_ns - first.at_ns };
@@ -158,7 +157,7 @@ record_ns(void)
 	    .mask = RING_RECORDS - 1, .last_ns = &last_ns };
 	struct timespec first, last;
 
-	if (ring.record == NULL)
+	if (ring.record == nullptr)
 		fail("no memory");
 	(void) clock_gettime(CLOCK_MONOTONIC, &first);
 	for (uint64_t i = 0; i < RECORDS; i++)
@@ -172,18 +171,18 @@ record_ns(void)
 int
 main(int argc, char **argv)
 {
-	struct sample sum = { 0 };
+	struct sample sum = {};
 	long ms, pairs;
 
 	if (argc < 5 || argc - 4 > (int) DAEMONS_MAX)
 		fail("usage: recordertime WINDOW_MS PAIRS SYMBOL PID...");
-	ms = strtol(argv[1], NULL, 10);
-	pairs = strtol(argv[2], NULL, 10);
+	ms = strtol(argv[1], nullptr, 10);
+	pairs = strtol(argv[2], nullptr, 10);
 	for (int i = 4; i < argc; i++) {
-		pid_t pid = (pid_t) strtol(argv[i], NULL, 10);
+		pid_t pid = (pid_t) strtol(argv[i], nullptr, 10);
 
 		daemons[daemon_count].pid = pid;
-		daemons[daemon_count].at = program_start(pid) + strtoull(argv[3], NULL, 16)
+		daemons[daemon_count].at = program_start(pid) + strtoull(argv[3], nullptr, 16)
 		    + offsetof(struct record_ring, record);
 		pointer_copy(daemon_count, false);
 		if (daemons[daemon_count++].records == 0)

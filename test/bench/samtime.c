@@ -9,7 +9,6 @@
  * The library is the libsam.so.4 that the loader finds, so this measures the distribution's, too.
  */
 #include <dlfcn.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -54,16 +53,16 @@ library_open(void)
 	};
 	void *library = dlopen("libsam.so.4", RTLD_NOW);
 
-	for (size_t i = 0; library != NULL && i < sizeof functions / sizeof functions[0]; i++) {
+	for (size_t i = 0; library != nullptr && i < sizeof functions / sizeof functions[0]; i++) {
 		void *found = dlsym(library, functions[i].name);
 
-		if (found == NULL)
-			library = NULL;
+		if (found == nullptr)
+			library = nullptr;
 		memcpy(functions[i].function, &found, sizeof found);
 	}
-	if (library == NULL)
+	if (library == nullptr)
 		(void) fprintf(stderr, "samtime: %s\n", dlerror());
-	return library == NULL ? -1 : 0;
+	return library == nullptr ? -1 : 0;
 }
 
 int
@@ -71,17 +70,17 @@ main(int argc, char **argv)
 {
 	uint64_t begun_ns;
 	const bool hang = argc == 5 && strcmp(argv[1], "hang") == 0;
-	const int interval_ms = hang ? (int) strtol(argv[4], NULL, 10) : 0;
+	const int interval_ms = hang ? (int) strtol(argv[4], nullptr, 10) : 0;
 	unsigned int instance;
 	size_t size;
 
-	failed_ns = mmap(NULL, sizeof *failed_ns, PROT_READ | PROT_WRITE,
+	failed_ns = mmap(nullptr, sizeof *failed_ns, PROT_READ | PROT_WRITE,
 	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (argc < 4 || failed_ns == MAP_FAILED || library_open() < 0)
 		return 2;
-	size = strtoul(argv[2], NULL, 10) << 20;
+	size = strtoul(argv[2], nullptr, 10) << 20;
 	memory = malloc(size + 1);
-	if (memory == NULL || sam.initialize(interval_ms, SAM_RECOVERY_POLICY_RESTART) != CS_OK)
+	if (memory == nullptr || sam.initialize(interval_ms, SAM_RECOVERY_POLICY_RESTART) != CS_OK)
 		return 2;
 	memset(memory, 1, size + 1);
 	if (sam.register_process(&instance) != CS_OK)
@@ -92,7 +91,7 @@ main(int argc, char **argv)
 	(void) fflush(stdout);
 	if (sam.start() != CS_OK)
 		return 2;
-	if (instance > strtoul(argv[3], NULL, 10))
+	if (instance > strtoul(argv[3], nullptr, 10))
 		return sam.stop() == CS_OK ? 0 : 2;
 	for (unsigned int i = 0; i < CHECKS; i++) {
 		(void) usleep(LIFE_US / CHECKS);

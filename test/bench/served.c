@@ -68,7 +68,7 @@ on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint
 
 /* Repeats a call for up to 30 s, because the daemon has just been started. */
 #define PATIENTLY(call) do { \
-	for (int tries = 0; (call) != CS_OK; (void) poll(NULL, 0, 10)) { \
+	for (int tries = 0; (call) != CS_OK; (void) poll(nullptr, 0, 10)) { \
 		if (++tries == 3000) { \
 			fprintf(stderr, "served: %s fails.\n", #call); \
 			exit(EXIT_FAILURE); \
@@ -83,15 +83,15 @@ main(void)
 		.cpg_confchg_fn = on_config, .cpg_totem_confchg_fn = on_ring };
 	struct cpg_name name = { .length = 6, .value = "served" };
 	struct pollfd events = { .events = POLLIN };
-	quorum_callbacks_t none = { 0 };
+	quorum_callbacks_t none = {};
 	quorum_handle_t quorum;
 	cpg_handle_t group;
 	uint32_t type;
 	double sent_ms = 0;
 	struct iovec message = { .iov_base = &sent_ms, .iov_len = sizeof sent_ms };
 
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
-	PATIENTLY(cpg_model_initialize(&group, CPG_MODEL_V1, (cpg_model_data_t *) &model, NULL));
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
+	PATIENTLY(cpg_model_initialize(&group, CPG_MODEL_V1, (cpg_model_data_t *) &model, nullptr));
 	PATIENTLY(quorum_initialize(&quorum, &none, &type));
 	PATIENTLY(cpg_local_get(group, &node_id));
 	PATIENTLY(cpg_fd_get(group, &events.fd));

@@ -12,7 +12,6 @@
  */
 #include <fcntl.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,7 +34,7 @@ struct cluster {
 
 struct sample { double messages, cpu_ns, at_ns; };
 
-static _Noreturn void
+[[noreturn]] static void
 fail(const char *what)
 {
 	fprintf(stderr, "taketurns: %s\n", what);
@@ -49,7 +48,7 @@ count_map(const char *path)
 	void *map = MAP_FAILED;
 
 	if (fd >= 0)
-		map = mmap(NULL, sizeof(uint64_t), PROT_READ, MAP_SHARED, fd, 0);
+		map = mmap(nullptr, sizeof(uint64_t), PROT_READ, MAP_SHARED, fd, 0);
 	if (map == MAP_FAILED)
 		fail("the file with the number of messages cannot be read");
 	(void) close(fd);
@@ -61,11 +60,11 @@ cluster_read(struct cluster *cluster, char *text)
 {
 	char *rest, *part = strtok_r(text, ",", &rest);
 
-	if (part == NULL)
+	if (part == nullptr)
 		fail("usage: taketurns WINDOW_MS PAIRS CLUSTER CLUSTER");
 	cluster->messages = count_map(part);
-	while ((part = strtok_r(NULL, ",", &rest)) != NULL) {
-		pid_t pid = (pid_t) strtol(part + (part[0] == '/'), NULL, 10);
+	while ((part = strtok_r(nullptr, ",", &rest)) != nullptr) {
+		pid_t pid = (pid_t) strtol(part + (part[0] == '/'), nullptr, 10);
 
 		if (pid <= 0 || cluster->client_count == PROCESSES_MAX
 		    || cluster->daemon_count == PROCESSES_MAX)
@@ -104,7 +103,7 @@ wait_ms(long ms)
 {
 	const struct timespec span = { ms / 1000, ms % 1000 * 1000000 };
 
-	(void) nanosleep(&span, NULL);
+	(void) nanosleep(&span, nullptr);
 }
 
 /* Returns the differences between the end and the start of the window. */
@@ -126,13 +125,13 @@ window(const struct cluster *cluster, long ms)
 int
 main(int argc, char **argv)
 {
-	struct cluster cluster[2] = { { .messages = NULL } };
+	struct cluster cluster[2] = { { .messages = nullptr } };
 	long ms, pairs;
 
 	if (argc != 5)
 		fail("usage: taketurns WINDOW_MS PAIRS CLUSTER CLUSTER");
-	ms = strtol(argv[1], NULL, 10);
-	pairs = strtol(argv[2], NULL, 10);
+	ms = strtol(argv[1], nullptr, 10);
+	pairs = strtol(argv[2], nullptr, 10);
 	for (int i = 0; i < 2; i++) {
 		cluster_read(&cluster[i], argv[3 + i]);
 		clients_run(&cluster[i], false);

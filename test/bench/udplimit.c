@@ -16,7 +16,6 @@
 #include <err.h>
 #include <netinet/udp.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -76,7 +75,7 @@ receive(int wait_ms)
 		message[i].msg_hdr = (struct msghdr) { .msg_name = &source[i],
 		    .msg_namelen = sizeof source[i], .msg_iov = &iov[i], .msg_iovlen = 1 };
 	}
-	got = recvmmsg(fd, message, TRAINS, MSG_DONTWAIT, NULL);
+	got = recvmmsg(fd, message, TRAINS, MSG_DONTWAIT, nullptr);
 	if (got < 0)
 		(void) poll(&ready, 1, wait_ms);
 	for (int i = 0; i < got; i++) {
@@ -133,7 +132,7 @@ main(int argc, char **argv)
 	char *end;
 
 	if (argc < 6 || (count = (size_t) argc - 4) > NODES_MAX
-	    || (self = strtoul(argv[1], NULL, 10) - 1) >= count
+	    || (self = strtoul(argv[1], nullptr, 10) - 1) >= count
 	    || !((seconds = strtod(argv[3], &end)) > 0) || *end != '\0')
 		errx(2, "usage: udplimit NODE SENDERS SECONDS ADDRESS ADDRESS...");
 	for (size_t i = 0; i < count; i++) {
@@ -151,7 +150,7 @@ main(int argc, char **argv)
 	memset(buffer, 1, sizeof buffer);
 	peers_await();
 
-	const bool sends = self < strtoul(argv[2], NULL, 10);
+	const bool sends = self < strtoul(argv[2], nullptr, 10);
 	const uint64_t before = run(sends, WARM_NS);
 
 	printf("%.0f\n", (double) (run(sends, (uint64_t) (seconds * 1e9)) - before) / seconds);

@@ -82,7 +82,7 @@ static uint8_t content[MESSAGE_BYTES_MAX + 256];
 static size_t message_bytes;
 static uint64_t message_count;
 
-static _Noreturn void
+[[noreturn]] static void
 broken(const char *what)
 {
 	fprintf(stderr, "workload: %s\n", what);
@@ -107,7 +107,7 @@ submit(struct node *host, uint32_t service, const struct iovec *iov, size_t coun
 		    .len = iov[i].iov_len };
 	return totem_submit_parts(host->totem, now_ns,
 	    host->mock.active ? TOTEM_QUEUE_APP : TOTEM_QUEUE_SYNC, guarantee, part, count + 1,
-	    NULL);
+	    nullptr);
 }
 
 static int
@@ -125,12 +125,10 @@ host_room(const struct cs_host *host)
 }
 
 static void
-host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+host_reply(struct cs_host *, struct cs_conn *, const void *data, size_t len)
 {
 	struct cpg_wire_reply reply;
 
-	(void) host;
-	(void) conn;
 	if (len < sizeof reply)
 		broken("a reply is too short");
 	memcpy(&reply, data, sizeof reply);
@@ -139,22 +137,19 @@ host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t 
 }
 
 static int
-host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function,
+host_event(struct cs_host *, struct cs_conn *conn, uint32_t function,
     const struct iovec *iov, size_t count)
 {
 	struct client *client = (struct client *) conn;
 
-	(void) host;
 	if (ipc_ring_put(&client->to_client.producer, function, iov, count, 0) < 0)
 		broken("the ring of the client is full");
 	return 0;
 }
 
 static void
-host_disconnect(struct cs_host *host, struct cs_conn *conn, const char *why)
+host_disconnect(struct cs_host *, struct cs_conn *, const char *why)
 {
-	(void) host;
-	(void) conn;
 	broken(why);
 }
 
@@ -293,7 +288,7 @@ on_barrier(struct node *host, struct buf_reader *in)
 	cpg->sync_activate(host->mock.engine);
 	host->mock.active = true;
 	totem_app_open(host->totem, now_ns);
-	if (cpg->room != NULL)
+	if (cpg->room != nullptr)
 		cpg->room(host->mock.engine);
 }
 
@@ -318,7 +313,7 @@ on_deliver(struct node *host, struct totem_output *output)
 {
 	struct buf_reader in;
 
-	if (output->data == NULL && parts_deliver(host, output))
+	if (output->data == nullptr && parts_deliver(host, output))
 		return;
 	totem_join(host->totem, output);
 	in = buf_reader(output->data, output->len);
@@ -397,7 +392,8 @@ turn(struct node *host, uint64_t send_limit)
 		for (; host->inbox_tail != end; host->inbox_tail++) {
 			const struct frame *frame = &host->inbox[host->inbox_tail % INBOX_FRAMES];
 
-			(void) totem_datagram(host->totem, now_ns, frame->data, frame->len, NULL);
+			(void) totem_datagram(host->totem, now_ns, frame->data, frame->len,
+			    nullptr);
 			carry_out(host);
 		}
 		totem_settle(host->totem, now_ns);
@@ -421,7 +417,7 @@ pipe_init(struct pipe *pipe)
 {
 	uint8_t *data = calloc(1, RING_BYTES);
 
-	if (data == NULL)
+	if (data == nullptr)
 		broken("no memory");
 	pipe->producer = pipe->consumer = (struct ipc_ring) { .shared = &pipe->shared,
 	    .data = data, .size = RING_BYTES };
@@ -451,7 +447,7 @@ node_init(uint32_t node_id)
 	host->conn.mock.pid = (pid_t) (100 + node_id);
 	host->mock.node_id = host->conn.node_id = node_id;
 	host->inbox = calloc(INBOX_FRAMES, sizeof host->inbox[0]);
-	if (host->inbox == NULL || totem_new(&config, &host->totem) < 0)
+	if (host->inbox == nullptr || totem_new(&config, &host->totem) < 0)
 		broken("no memory");
 	mock_engine_start(&host->mock);
 	pipe_init(&host->conn.to_daemon);
@@ -463,7 +459,7 @@ node_init(uint32_t node_id)
 static void
 client_open(struct node *host)
 {
-	struct cpg_wire_open hello = { 0 };
+	struct cpg_wire_open hello = {};
 	struct cpg_wire_name name = { .length = 4, .value = "work" };
 	struct cs_request open = { .function = CPG_CALL_OPEN, .data = &hello,
 	    .len = sizeof hello };
@@ -526,8 +522,8 @@ main(int argc, char **argv)
 	struct timespec from, to;
 	double took_s;
 
-	message_bytes = argc == 3 ? strtoul(argv[1], NULL, 10) : 0;
-	message_count = argc == 3 ? strtoul(argv[2], NULL, 10) : 0;
+	message_bytes = argc == 3 ? strtoul(argv[1], nullptr, 10) : 0;
+	message_count = argc == 3 ? strtoul(argv[2], nullptr, 10) : 0;
 	if (message_bytes == 0 || message_bytes > MESSAGE_BYTES_MAX - 64 || message_count == 0) {
 		fprintf(stderr, "usage: workload BYTES COUNT\n");
 		return 2;

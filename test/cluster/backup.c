@@ -15,7 +15,6 @@
 #include <fcntl.h>
 #include <netinet/tcp.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,7 +59,7 @@ streams_open(int type, const char *namespace, const char *text)
 		    || connect(from[i], (struct sockaddr *) &address, len) < 0)
 			err(1, "%s", text);
 		if (type == SOCK_STREAM)
-			to[i] = accept(to[i], NULL, NULL);
+			to[i] = accept(to[i], nullptr, nullptr);
 	}
 }
 
@@ -78,7 +77,7 @@ main(int argc, char **argv)
 		stream_count = 1;
 	streams_open(tcp ? SOCK_STREAM : SOCK_DGRAM, argv[3], argv[4]);
 	start_ms = now_ms();
-	while ((ms = now_ms() - start_ms) < 1000 * strtol(argv[2], NULL, 10)) {
+	while ((ms = now_ms() - start_ms) < 1000 * strtol(argv[2], nullptr, 10)) {
 		for (; !tcp && sent < ms * UDP_PER_MS; sent++)
 			(void) send(from[sent % STREAMS], data, UDP_BYTES, MSG_DONTWAIT);
 		for (int i = 0; i < stream_count; i++) {

@@ -11,7 +11,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,7 +37,7 @@ line_read(void)
 {
 	static char line[32];
 
-	if (fgets(line, sizeof line, stdin) == NULL)
+	if (fgets(line, sizeof line, stdin) == nullptr)
 		exit(1);
 	line[strcspn(line, "\n")] = '\0';
 	return line;
@@ -59,9 +58,8 @@ work_set(bool leads)
 }
 
 static void
-changed(void *context, const struct replica_status *status)
+changed(void *, const struct replica_status *status)
 {
-	(void) context;
 	assert(!(is_plain && is_closing));
 	work_set(status->leader_until_ns != 0);
 }
@@ -70,7 +68,7 @@ static int
 apply(void *context, const void *data, size_t len, void *request)
 {
 	(void) context, (void) data, (void) len;
-	return request != NULL ? -1 : 0;
+	return request != nullptr ? -1 : 0;
 }
 
 static int
@@ -105,7 +103,7 @@ line_obey(const char *line)
 int
 main(int argc, char **argv)
 {
-	const replica_callbacks_t callbacks = { apply, snapshot, restore, NULL, changed };
+	const replica_callbacks_t callbacks = { apply, snapshot, restore, nullptr, changed };
 	struct replica_options options = { .version = 1 };
 	struct pollfd fds[] = { { 0, POLLIN, 0 }, { -1, POLLIN, 0 }, { -1, POLLIN, 0 } };
 	sigset_t stop;
@@ -114,15 +112,15 @@ main(int argc, char **argv)
 		return 2;
 	is_plain = strcmp(argv[1], "plain") == 0;
 	options.changed_on_close = !is_plain;
-	options.lease_ms = 1000 * (uint32_t) strtoul(argv[4], NULL, 10);
+	options.lease_ms = 1000 * (uint32_t) strtoul(argv[4], nullptr, 10);
 	node = argv[2];
 	events = open(argv[3], O_WRONLY | O_APPEND | O_CREAT, 0644);
-	(void) setvbuf(stdin, NULL, _IONBF, 0);
+	(void) setvbuf(stdin, nullptr, _IONBF, 0);
 	(void) sigemptyset(&stop);
 	(void) sigaddset(&stop, SIGTERM);
-	(void) sigprocmask(SIG_BLOCK, &stop, NULL);
+	(void) sigprocmask(SIG_BLOCK, &stop, nullptr);
 	fds[1].fd = signalfd(-1, &stop, 0);
-	if (replica_initialize(&handle, argv[1], &callbacks, &options, NULL) != CS_OK
+	if (replica_initialize(&handle, argv[1], &callbacks, &options, nullptr) != CS_OK
 	    || replica_fd_get(handle, &fds[2].fd) != CS_OK)
 		return 1;
 	while (!is_closing && poll(fds, 3, -1) > 0 && fds[1].revents == 0)
@@ -133,7 +131,7 @@ main(int argc, char **argv)
 	is_closing = true;
 	if (is_plain)
 		work_set(false);
-	if (replica_close(handle, REPLICA_CLOSE_MS, NULL) != CS_OK)
+	if (replica_close(handle, REPLICA_CLOSE_MS, nullptr) != CS_OK)
 		return 1;
 	event_write("closed");
 	return 0;

@@ -21,7 +21,6 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,7 +85,7 @@ now_ms(void)
 	return (double) now.tv_sec * 1e3 + (double) now.tv_nsec / 1e6;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 integrity(const char *what, uint32_t node_id, uint32_t pid, uint64_t number)
 {
 	fflush(stdout);
@@ -95,7 +94,7 @@ integrity(const char *what, uint32_t node_id, uint32_t pid, uint64_t number)
 	exit(EXIT_INTEGRITY);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 library_error(const char *call, cs_error_t error)
 {
 	printf("%.3f error %d\n", now_ms(), (int) error);
@@ -161,7 +160,7 @@ sender_find(uint32_t node_id, uint32_t pid)
 		if (load.sender[i].node_id == node_id && load.sender[i].pid == pid)
 			return &load.sender[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* With --members the run is over when all present members have sent their last message. */
@@ -188,7 +187,7 @@ progress_say(void)
 }
 
 static void
-on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
+on_deliver(cpg_handle_t, const struct cpg_name *, uint32_t node_id, uint32_t pid,
     void *msg, size_t len)
 {
 	struct buf_reader in = buf_reader(msg, len);
@@ -196,15 +195,13 @@ on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, 
 	uint32_t magic = buf_get_u32(&in), kind = buf_get_u32(&in);
 	uint64_t number = buf_get_u64(&in), claimed = buf_get_u64(&in);
 
-	(void) handle;
-	(void) group;
 	if (!buf_reader_ok(&in) || magic != MAGIC || claimed != len)
 		integrity("damaged head", node_id, pid, number);
-	if (sender == NULL && options.safe && load.bereaved) {
+	if (sender == nullptr && options.safe && load.bereaved) {
 		load.departed = (struct sender) { .node_id = node_id, .pid = pid };
 		sender = &load.departed;
 	}
-	if (sender == NULL)
+	if (sender == nullptr)
 		integrity("message of a process that is no member", node_id, pid, number);
 	if (sender->number_known && number != sender->number_next)
 		integrity(number < sender->number_next ? "repeated or late message"
@@ -258,18 +255,16 @@ senders_update(const struct cpg_address *members, size_t member_count,
 }
 
 static void
-on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
+on_config(cpg_handle_t, const struct cpg_name *, const struct cpg_address *members,
     size_t member_count, const struct cpg_address *left, size_t left_count,
     const struct cpg_address *joined, size_t joined_count)
 {
 	double at_ms = now_ms();
 
-	(void) handle;
-	(void) group;
 	load.bereaved = joined_count == 0 && (load.bereaved
 	    || (left_count > 0 && left[0].reason == CPG_REASON_NODEDOWN));
 	senders_update(members, member_count, joined, joined_count);
-	if (!load.ready && sender_find(load.node_id, (uint32_t) getpid()) != NULL) {
+	if (!load.ready && sender_find(load.node_id, (uint32_t) getpid()) != nullptr) {
 		load.ready = true;
 		printf("%.3f ready\n", at_ms);
 	}
@@ -293,12 +288,10 @@ on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_ad
 }
 
 static void
-on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *members)
+on_ring(cpg_handle_t, struct cpg_ring_id, uint32_t count, const uint32_t *members)
 {
 	double at_ms = now_ms();
 
-	(void) handle;
-	(void) ring;
 	if (!options.events)
 		return;
 	printf("%.3f ring %" PRIu32 " ", at_ms, count);
@@ -400,9 +393,9 @@ connect_and_join(void)
 	memcpy(name.value, options.group, name.length);
 	do {
 		error = cpg_model_initialize(&load.handle, CPG_MODEL_V1,
-		    (cpg_model_data_t *) &model, NULL);
+		    (cpg_model_data_t *) &model, nullptr);
 		if (error != CS_OK)
-			(void) poll(NULL, 0, 5);
+			(void) poll(nullptr, 0, 5);
 	} while (error != CS_OK && now_ms() < end_ms && !stopped);
 	if (error != CS_OK)
 		library_error("cpg_model_initialize", error);
@@ -410,7 +403,7 @@ connect_and_join(void)
 		library_error("cpg_local_get", error);
 	load.node_id = node_id;
 	while ((error = cpg_join(load.handle, &name)) == CS_ERR_TRY_AGAIN && now_ms() < end_ms)
-		(void) poll(NULL, 0, 5);
+		(void) poll(nullptr, 0, 5);
 	if (error != CS_OK)
 		library_error("cpg_join", error);
 }
@@ -486,11 +479,11 @@ number(const char *text, unsigned long max, const char **ret_end)
 
 	errno = 0;
 	value = strtoul(text, &end, 10);
-	if (errno != 0 || end == text || value > max || (ret_end == NULL && *end != '\0')) {
+	if (errno != 0 || end == text || value > max || (ret_end == nullptr && *end != '\0')) {
 		fprintf(stderr, "cpgload: %s: not a number up to %lu\n", text, max);
 		exit(2);
 	}
-	if (ret_end != NULL)
+	if (ret_end != nullptr)
 		*ret_end = end;
 	return value;
 }
@@ -502,7 +495,7 @@ sizes_read(const char *text)
 
 	options.size_min = options.size_max = number(text, SIZE_MAX_BYTES, &end);
 	if (*end == '-')
-		options.size_max = number(end + 1, SIZE_MAX_BYTES, NULL);
+		options.size_max = number(end + 1, SIZE_MAX_BYTES, nullptr);
 	if (options.size_min < HEAD_BYTES || options.size_max < options.size_min) {
 		fprintf(stderr, "cpgload: sizes from %u to %u bytes\n", HEAD_BYTES,
 		    SIZE_MAX_BYTES);
@@ -514,34 +507,34 @@ static void
 options_read(int argc, char **argv)
 {
 	static const struct option known[] = {
-		{ "group", required_argument, NULL, 'g' },
-		{ "nul", no_argument, NULL, '0' },
-		{ "events", no_argument, NULL, 'e' },
-		{ "seconds", required_argument, NULL, 't' },
-		{ "sizes", required_argument, NULL, 's' },
-		{ "rate", required_argument, NULL, 'r' },
-		{ "safe", no_argument, NULL, 'S' },
-		{ "listen", no_argument, NULL, 'l' },
-		{ "stop-on-count", required_argument, NULL, 'c' },
-		{ "members", required_argument, NULL, 'm' },
-		{ "progress", required_argument, NULL, 'p' },
-		{ NULL, 0, NULL, 0 },
+		{ "group", required_argument, nullptr, 'g' },
+		{ "nul", no_argument, nullptr, '0' },
+		{ "events", no_argument, nullptr, 'e' },
+		{ "seconds", required_argument, nullptr, 't' },
+		{ "sizes", required_argument, nullptr, 's' },
+		{ "rate", required_argument, nullptr, 'r' },
+		{ "safe", no_argument, nullptr, 'S' },
+		{ "listen", no_argument, nullptr, 'l' },
+		{ "stop-on-count", required_argument, nullptr, 'c' },
+		{ "members", required_argument, nullptr, 'm' },
+		{ "progress", required_argument, nullptr, 'p' },
+		{ nullptr, 0, nullptr, 0 },
 	};
 	int c;
 
-	while ((c = getopt_long(argc, argv, "", known, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "", known, nullptr)) != -1) {
 		switch (c) {
 		case 'g': options.group = optarg; break;
 		case '0': options.nul = true; break;
 		case 'e': options.events = true; break;
-		case 't': options.seconds = (double) number(optarg, 86400, NULL); break;
+		case 't': options.seconds = (double) number(optarg, 86400, nullptr); break;
 		case 's': sizes_read(optarg); break;
-		case 'r': options.rate = number(optarg, 1000000, NULL); break;
+		case 'r': options.rate = number(optarg, 1000000, nullptr); break;
 		case 'S': options.safe = true; break;
 		case 'l': options.listen = true; break;
-		case 'c': options.stop_count = number(optarg, UINT32_MAX, NULL); break;
-		case 'm': options.members = number(optarg, SENDERS_MAX, NULL); break;
-		case 'p': options.progress_ms = number(optarg, 60000, NULL); break;
+		case 'c': options.stop_count = number(optarg, UINT32_MAX, nullptr); break;
+		case 'm': options.members = number(optarg, SENDERS_MAX, nullptr); break;
+		case 'p': options.progress_ms = number(optarg, 60000, nullptr); break;
 		default: exit(2);
 		}
 	}
@@ -559,9 +552,9 @@ main(int argc, char **argv)
 	struct sigaction action = { .sa_handler = on_signal };
 
 	options_read(argc, argv);
-	(void) sigaction(SIGTERM, &action, NULL);
-	(void) sigaction(SIGINT, &action, NULL);
-	(void) sigaction(SIGUSR1, &action, NULL);
+	(void) sigaction(SIGTERM, &action, nullptr);
+	(void) sigaction(SIGINT, &action, nullptr);
+	(void) sigaction(SIGUSR1, &action, nullptr);
 	connect_and_join();
 	run();
 	printf("total sent %" PRIu64 " received %" PRIu64 " bytes %" PRIu64 " configs %" PRIu64

@@ -51,13 +51,9 @@ on_signal(int number)
 }
 
 static void
-on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t node, uint32_t pid, void *data,
+on_message(cpg_handle_t, const struct cpg_name *, uint32_t, uint32_t, void *data,
     size_t len)
 {
-	(void) cpg;
-	(void) group;
-	(void) node;
-	(void) pid;
 	require(len == bytes && memcmp(data, content, len) == 0 ? CS_OK : CS_ERR_MESSAGE_ERROR,
 	    "content");
 	if (++received % (handles * senders) == 0)
@@ -65,16 +61,10 @@ on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t node, uint32
 }
 
 static void
-on_change(cpg_handle_t cpg, const struct cpg_name *group, const struct cpg_address *all,
-    size_t count, const struct cpg_address *left, size_t left_count,
-    const struct cpg_address *joined, size_t joined_count)
+on_change(cpg_handle_t, const struct cpg_name *, const struct cpg_address *,
+    size_t count, const struct cpg_address *, size_t,
+    const struct cpg_address *, size_t joined_count)
 {
-	(void) cpg;
-	(void) group;
-	(void) all;
-	(void) left;
-	(void) left_count;
-	(void) joined;
 	if (joined_count > 0 && count == members && ++complete == handles)
 		puts("joined");
 }
@@ -98,7 +88,7 @@ connect_one(int poller, size_t process, size_t index, cpg_handle_t *ret_cpg)
 	require(epoll_ctl(poller, EPOLL_CTL_ADD, fd, &event) == 0 ? CS_OK : CS_ERR_LIBRARY, "poll");
 }
 
-_Noreturn static void
+[[noreturn]] static void
 member_run(size_t process)
 {
 	const struct iovec iov = { content, bytes };
@@ -107,7 +97,7 @@ member_run(size_t process)
 	struct epoll_event event;
 	sigset_t none;
 
-	require(cpg != NULL && poller >= 0 ? CS_OK : CS_ERR_NO_MEMORY, "start");
+	require(cpg != nullptr && poller >= 0 ? CS_OK : CS_ERR_NO_MEMORY, "start");
 	(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
 	(void) sigemptyset(&none);
 	for (size_t k = 0; k < handles; k++)
@@ -131,17 +121,17 @@ main(int argc, char **argv)
 	sigset_t blocked;
 
 	for (int i = 0; i < 5; i++)
-		if (argc != 6 || (*numbers[i] = strtoul(argv[i + 1], NULL, 10)) == 0)
+		if (argc != 6 || (*numbers[i] = strtoul(argv[i + 1], nullptr, 10)) == 0)
 			require(CS_ERR_INVALID_PARAM, "arguments");
 	content = malloc(bytes);
-	require(content != NULL ? CS_OK : CS_ERR_NO_MEMORY, "start");
+	require(content != nullptr ? CS_OK : CS_ERR_NO_MEMORY, "start");
 	for (size_t i = 0; i < bytes; i++)
 		content[i] = (uint8_t) (1 + i % 251);
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	(void) setpgid(0, 0);
 	(void) sigemptyset(&blocked);
 	(void) sigaddset(&blocked, SIGUSR1);
-	(void) sigprocmask(SIG_BLOCK, &blocked, NULL);
+	(void) sigprocmask(SIG_BLOCK, &blocked, nullptr);
 	(void) signal(SIGUSR1, on_signal);
 	for (size_t i = 0; i < processes; i++) {
 		const pid_t pid = fork();

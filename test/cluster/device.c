@@ -12,7 +12,6 @@
  */
 #include <inttypes.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,7 +51,7 @@ call(struct device *device, uint32_t function, const void *data, size_t len)
 	} answer;
 	uint64_t begin_ns = now_ns(), took_ns;
 	cs_error_t error = corosync_client_call(device->handle, function, data, len, &answer,
-	    sizeof answer, NULL);
+	    sizeof answer, nullptr);
 
 	took_ns = now_ns() - begin_ns;
 	if (took_ns > device->call_ns_max)
@@ -77,13 +76,12 @@ device_call(struct device *device, uint32_t function, uint32_t value)
 }
 
 static void
-on_event(corosync_client_handle_t handle, uint32_t function, const void *data, size_t len,
+on_event(corosync_client_handle_t, uint32_t function, const void *data, size_t len,
     void *context)
 {
 	struct device *device = context;
 	struct vq_wire_quorum quorum;
 
-	(void) handle;
 	if (function == VQ_EVENT_NODES && len >= sizeof device->ring) {
 		memcpy(&device->ring, data, sizeof device->ring);
 		device->vote_ns = now_ns() + device->delay_ns;
@@ -122,9 +120,9 @@ main(int argc, char **argv)
 
 	if (argc < 3)
 		return 2;
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	(void) snprintf(device.name, sizeof device.name, "%s", argv[1]);
-	device.delay_ns = strtoull(argv[2], NULL, 10) * MS_NS;
+	device.delay_ns = strtoull(argv[2], nullptr, 10) * MS_NS;
 	if (corosync_client_connect(&device.handle, "votequorum", on_event, &device) != CS_OK)
 		return 1;
 	error = device_call(&device, VQ_CALL_DEVICE_REGISTER, 0);

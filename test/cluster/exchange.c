@@ -11,7 +11,6 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -151,14 +150,14 @@ main(void)
 	cs_error_t error = CS_ERR_TRY_AGAIN;
 	cpg_handle_t handle;
 
-	(void) sigaction(SIGUSR1, &(struct sigaction) { .sa_handler = on_signal }, NULL);
+	(void) sigaction(SIGUSR1, &(struct sigaction) { .sa_handler = on_signal }, nullptr);
 	/* A daemon accepts clients only when its first ring is synchronised. */
 	for (int i = 0; i < 6000 && (error = cpg_initialize(&handle, &callbacks)) != CS_OK; i++)
-		(void) poll(NULL, 0, 10);
+		(void) poll(nullptr, 0, 10);
 	require(error == CS_OK && cpg_local_get(handle, &own_node) == CS_OK
 	    && cpg_fd_get(handle, &events.fd) == CS_OK, "There is no daemon.");
 	for (int i = 0; i < 6000 && (error = cpg_join(handle, &group)) == CS_ERR_TRY_AGAIN; i++)
-		(void) poll(NULL, 0, 10);
+		(void) poll(nullptr, 0, 10);
 	while (error == CS_OK) {
 		for (enum kind kind = 0; kind < KIND_COUNT; kind++)
 			if (due[kind] && !message_send(handle, kind))

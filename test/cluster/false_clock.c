@@ -7,7 +7,6 @@
  */
 #include <dlfcn.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/timerfd.h>
@@ -49,8 +48,8 @@ begin(void)
 
 	*(void **) &true_gettime = dlsym(RTLD_NEXT, "clock_gettime");
 	*(void **) &true_settime = dlsym(RTLD_NEXT, "timerfd_settime");
-	twelfths = rate != NULL ? strtol(rate, NULL, 10) : 12;
-	suspends = getenv("CLOCK_SUSPENDS") != NULL;
+	twelfths = rate != nullptr ? strtol(rate, nullptr, 10) : 12;
+	suspends = getenv("CLOCK_SUSPENDS") != nullptr;
 	last_ns = start_ns = true_ns(CLOCK_MONOTONIC);
 }
 
@@ -69,7 +68,7 @@ false_ns(clockid_t clock)
 __attribute__((visibility("default"))) int
 clock_gettime(clockid_t clock, struct timespec *time)
 {
-	if (true_gettime == NULL)
+	if (true_gettime == nullptr)
 		begin();
 	if (clock != CLOCK_MONOTONIC && clock != CLOCK_MONOTONIC_RAW)
 		return true_gettime(clock, time);

@@ -27,7 +27,7 @@
 
 #define DATAGRAM_BYTES_MAX 65507u
 
-static _Noreturn void
+[[noreturn]] static void
 usage(void)
 {
 	fprintf(stderr, "usage: fault now | signal NUMBER PID... | run COMMAND [ARG...] |\n"
@@ -35,7 +35,7 @@ usage(void)
 	exit(2);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 die(const char *what)
 {
 	fprintf(stderr, "fault: %s: %s\n", what, strerror(errno));
@@ -115,7 +115,7 @@ garbage_send(char **argv)
 	unsigned long count = number(argv[2], 1000000);
 	unsigned long size_max = number(argv[3], DATAGRAM_BYTES_MAX);
 	struct prng prng = { .state = number(argv[4], ULONG_MAX) };
-	size_t prefix = argv[5] != NULL ? hex_decode(argv[5], bytes, sizeof bytes) : 0;
+	size_t prefix = argv[5] != nullptr ? hex_decode(argv[5], bytes, sizeof bytes) : 0;
 	int fd = socket_to(argv[0], argv[1]);
 
 	for (unsigned long i = 0; i < count; i++) {

@@ -52,9 +52,9 @@ record(void)
 
 	while (fd >= 0 && count < RECORDED && now_ns() < end_ns) {
 		ssize_t got = recv(fd, packet, sizeof packet, 0);
-		const uint8_t *frame = got <= 0 ? NULL
+		const uint8_t *frame = got <= 0 ? nullptr
 		    : memmem(packet, (size_t) got, "CSTr\002", 5);
-		size_t len = frame == NULL ? 0 : (size_t) (packet + got - frame);
+		size_t len = frame == nullptr ? 0 : (size_t) (packet + got - frame);
 
 		if (len == 0 || len > FRAME_BYTES_MAX)
 			continue;
@@ -129,8 +129,8 @@ main(int argc, char **argv)
 
 	if (argc != 4 || inet_pton(AF_INET, argv[1], &to.sin_addr) != 1)
 		return 2;
-	rate = strtoull(argv[2], NULL, 10);
-	seconds = strtoull(argv[3], NULL, 10);
+	rate = strtoull(argv[2], nullptr, 10);
+	seconds = strtoull(argv[3], nullptr, 10);
 	count = record();
 	fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (count == 0 || rate == 0 || seconds == 0 || fd < 0

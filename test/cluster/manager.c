@@ -22,7 +22,7 @@
 
 #define LISTEN_SECONDS	60	/* ends when no message has come for so long */
 
-static _Noreturn void
+[[noreturn]] static void
 die(const char *what)
 {
 	perror(what);
@@ -59,7 +59,7 @@ sender(struct msghdr *message)
 	const struct cmsghdr *cmsg = CMSG_FIRSTHDR(message);
 	struct ucred credentials;
 
-	if (cmsg == NULL || cmsg->cmsg_type != SCM_CREDENTIALS)
+	if (cmsg == nullptr || cmsg->cmsg_type != SCM_CREDENTIALS)
 		return 0;
 	memcpy(&credentials, CMSG_DATA(cmsg), sizeof credentials);
 	return (int) credentials.pid;
@@ -86,7 +86,7 @@ listen_print(const char *name)
 		if (n < 0)
 			return;
 		text[n] = '\0';
-		for (char *c = text; (c = strchr(c, '\n')) != NULL;)
+		for (char *c = text; (c = strchr(c, '\n')) != nullptr;)
 			*c = '|';
 		printf("%d %s\n", sender(&message), text);
 		(void) fflush(stdout);
@@ -97,8 +97,8 @@ static void
 port_hold(const char *host, const char *port, const char *ms)
 {
 	struct sockaddr_in address = { .sin_family = AF_INET,
-	    .sin_port = htons((uint16_t) strtol(port, NULL, 10)) };
-	const long ms_number = strtol(ms, NULL, 10);
+	    .sin_port = htons((uint16_t) strtol(port, nullptr, 10)) };
+	const long ms_number = strtol(ms, nullptr, 10);
 	const struct timespec time = { .tv_sec = ms_number / 1000,
 	    .tv_nsec = ms_number % 1000 * 1000000L };
 	int fd = socket(AF_INET, SOCK_DGRAM, 0);
@@ -108,7 +108,7 @@ port_hold(const char *host, const char *port, const char *ms)
 		die(port);
 	printf("held\n");
 	(void) fflush(stdout);
-	(void) nanosleep(&time, NULL);
+	(void) nanosleep(&time, nullptr);
 	(void) close(fd);
 }
 

@@ -48,7 +48,7 @@ recvmsg(int fd, struct msghdr *msg, int flags)
 		return n;
 	}
 	n = syscall(SYS_recvmsg, fd, msg, flags);
-	if (n <= 0 || from == NULL || from->nl_family != AF_NETLINK)
+	if (n <= 0 || from == nullptr || from->nl_family != AF_NETLINK)
 		return n;
 	at = end_of_list(data, (size_t) n);
 	if (at == 0 || (size_t) n - at > sizeof kept)

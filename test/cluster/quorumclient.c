@@ -19,7 +19,6 @@
 #include <endian.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -65,10 +64,9 @@ print_list(const char *sign, const uint32_t *list, uint32_t count)
 }
 
 static void
-on_nodes(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count, const uint32_t *list,
+on_nodes(quorum_handle_t, struct quorum_ring_id ring, uint32_t count, const uint32_t *list,
     uint32_t joined_count, const uint32_t *joined, uint32_t left_count, const uint32_t *left)
 {
-	(void) handle;
 	(void) printf("%.3f nodes %" PRIu64, now_ms(), ring.seq);
 	print_list("", list, count);
 	print_list("+", joined, joined_count);
@@ -77,25 +75,19 @@ on_nodes(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count, con
 }
 
 static void
-on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, uint32_t count,
-    const uint32_t *list)
+on_quorum(quorum_handle_t, uint32_t quorate, struct quorum_ring_id ring, uint32_t,
+    const uint32_t *)
 {
-	(void) handle;
-	(void) count;
-	(void) list;
 	quorum_ring = ring.seq;
 	(void) printf("%.3f quorum %" PRIu64 " %" PRIu32 "\n", now_ms(), ring.seq, quorate);
 }
 
 static void
-on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
+on_message(cpg_handle_t, const struct cpg_name *, uint32_t node, uint32_t,
     void *data, size_t len)
 {
 	uint64_t ring;
 
-	(void) handle;
-	(void) group;
-	(void) pid;
 	memcpy(&ring, data, len < sizeof ring ? len : sizeof ring);
 	ring = le64toh(ring);
 	if (ring > quorum_ring)
@@ -108,33 +100,24 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 }
 
 static void
-on_view(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t count, const struct cpg_address *left, size_t left_count,
-    const struct cpg_address *joined, size_t joined_count)
+on_view(cpg_handle_t, const struct cpg_name *, const struct cpg_address *,
+    size_t count, const struct cpg_address *, size_t,
+    const struct cpg_address *, size_t)
 {
-	(void) handle;
-	(void) group;
-	(void) members;
-	(void) left;
-	(void) left_count;
-	(void) joined;
-	(void) joined_count;
 	(void) printf("%.3f group %zu\n", now_ms(), count);
 }
 
 static void
-on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *members)
+on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t, const uint32_t *)
 {
 	struct iovec iov = { .iov_base = &group_ring, .iov_len = sizeof group_ring };
 
-	(void) count;
-	(void) members;
 	group_ring = htole64(ring.seq);
 	while (sends && cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1) == CS_ERR_TRY_AGAIN)
 		(void) usleep(1000);
 }
 
-__attribute__((noreturn)) static void
+[[noreturn]] static void
 watch(void)
 {
 	cpg_model_v1_data_t group_calls = { .cpg_deliver_fn = on_message,
@@ -146,9 +129,9 @@ watch(void)
 	uint32_t type;
 
 	must("quorum_model_initialize", quorum_model_initialize(&quorum, QUORUM_MODEL_V1,
-	    (quorum_model_data_t *) &quorum_calls, &type, NULL));
+	    (quorum_model_data_t *) &quorum_calls, &type, nullptr));
 	must("cpg_model_initialize", cpg_model_initialize(&cpg, CPG_MODEL_V1,
-	    (cpg_model_data_t *) &group_calls, NULL));
+	    (cpg_model_data_t *) &group_calls, nullptr));
 	must("quorum_fd_get", quorum_fd_get(quorum, &fds[0].fd));
 	must("cpg_fd_get", cpg_fd_get(cpg, &fds[1].fd));
 	must("quorum_trackstart", quorum_trackstart(quorum, CS_TRACK_CHANGES));
@@ -163,14 +146,14 @@ watch(void)
 }
 
 /* The time of a yes is taken after the answer, so it is never too early. */
-__attribute__((noreturn)) static void
+[[noreturn]] static void
 ask(void)
 {
 	double yes_ms = 0;
 	uint32_t type;
 	int before = -1, quorate;
 
-	must("quorum_initialize", quorum_initialize(&quorum, NULL, &type));
+	must("quorum_initialize", quorum_initialize(&quorum, nullptr, &type));
 	for (;; (void) usleep(500)) {
 		must("quorum_getquorate", quorum_getquorate(quorum, &quorate));
 		yes_ms = quorate != 0 ? now_ms() : yes_ms;
@@ -188,30 +171,25 @@ static double device_due_ms;
 static double device_delay_ms;
 
 static void
-on_device_nodes(votequorum_handle_t handle, uint64_t context, votequorum_ring_id_t ring,
-    uint32_t count, uint32_t *list)
+on_device_nodes(votequorum_handle_t, uint64_t context, votequorum_ring_id_t ring,
+    uint32_t, uint32_t *)
 {
-	(void) handle;
-	(void) count;
-	(void) list;
 	(void) printf("%.3f ring %" PRIu64 " context %" PRIu64 "\n", now_ms(), ring.seq, context);
 	device_ring = ring;
 	device_due_ms = now_ms() + device_delay_ms;
 }
 
 static void
-on_device_quorum(votequorum_handle_t handle, uint64_t context, uint32_t quorate, uint32_t count,
+on_device_quorum(votequorum_handle_t, uint64_t, uint32_t quorate, uint32_t count,
     votequorum_node_t *list)
 {
-	(void) handle;
-	(void) context;
 	(void) printf("%.3f quorum %" PRIu32, now_ms(), quorate);
 	for (uint32_t i = 0; i < count; i++)
 		(void) printf(" %" PRIu32 ":%" PRIu32, list[i].nodeid, list[i].state);
 	(void) printf("\n");
 }
 
-__attribute__((noreturn)) static void
+[[noreturn]] static void
 device(const char *name, const char *delay)
 {
 	votequorum_callbacks_t calls = { .votequorum_nodelist_notify_fn = on_device_nodes,
@@ -221,7 +199,7 @@ device(const char *name, const char *delay)
 	votequorum_handle_t handle;
 	cs_error_t error;
 
-	device_delay_ms = (double) strtoul(delay, NULL, 10);
+	device_delay_ms = (double) strtoul(delay, nullptr, 10);
 	must("votequorum_initialize", votequorum_initialize(&handle, &calls));
 	must("votequorum_fd_get", votequorum_fd_get(handle, &fd.fd));
 	must("votequorum_qdevice_register", votequorum_qdevice_register(handle, name));
@@ -300,23 +278,15 @@ order_add(char callback)
 }
 
 static void
-on_order_quorum(votequorum_handle_t handle, uint64_t context, uint32_t quorate, uint32_t count,
-    votequorum_node_t *list)
+on_order_quorum(votequorum_handle_t, uint64_t, uint32_t, uint32_t,
+    votequorum_node_t *)
 {
-	(void) handle;
-	(void) context;
-	(void) quorate;
-	(void) count;
-	(void) list;
 	order_add('q');
 }
 
 static void
-on_order_expected(votequorum_handle_t handle, uint64_t context, uint32_t expected_votes)
+on_order_expected(votequorum_handle_t, uint64_t, uint32_t)
 {
-	(void) handle;
-	(void) context;
-	(void) expected_votes;
 	order_add('e');
 }
 
@@ -351,12 +321,12 @@ calls_device(votequorum_handle_t handle)
 	name[sizeof name - 1] = '\0';
 	CHECK(votequorum_qdevice_register(handle, "d"), CS_OK);
 	CHECK(votequorum_qdevice_unregister(handle, "d"), CS_OK);
-	CHECK(votequorum_qdevice_register(handle, NULL), CS_ERR_INVALID_PARAM);
+	CHECK(votequorum_qdevice_register(handle, nullptr), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_register(handle, ""), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_register(handle, name), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_unregister(handle, "d"), CS_ERR_NOT_EXIST);
 	CHECK(votequorum_qdevice_update(handle, "d", "e"), CS_ERR_NOT_EXIST);
-	CHECK(votequorum_qdevice_update(handle, "d", NULL), CS_ERR_INVALID_PARAM);
+	CHECK(votequorum_qdevice_update(handle, "d", nullptr), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_update(handle, "d", ""), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_poll(handle, "d", 1, ring), CS_ERR_NOT_EXIST);
 	CHECK(votequorum_qdevice_master_wins(handle, "d", 1), CS_ERR_NOT_EXIST);
@@ -370,9 +340,9 @@ calls(void)
 	void *context;
 	int fd;
 
-	CHECK(votequorum_initialize(NULL, NULL), CS_ERR_INVALID_PARAM);
-	must("votequorum_initialize", votequorum_initialize(&handle, NULL));
-	CHECK(votequorum_getinfo(handle, 0, NULL), CS_ERR_INVALID_PARAM);
+	CHECK(votequorum_initialize(nullptr, nullptr), CS_ERR_INVALID_PARAM);
+	must("votequorum_initialize", votequorum_initialize(&handle, nullptr));
+	CHECK(votequorum_getinfo(handle, 0, nullptr), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_getinfo(handle, 77, &info), CS_ERR_NOT_EXIST);
 	CHECK(votequorum_getinfo(handle, 3, &info), CS_OK);
 	CHECK_NUMBER(info.node_id, 3);

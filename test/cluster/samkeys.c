@@ -17,7 +17,6 @@
  */
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -139,20 +138,21 @@ handles(void)
 	uint32_t number;
 
 	OK(cmap_set_uint32(cmap, "samkeys.n", 0));
-	OK(cmap_track_add(cmap, "samkeys.n", CMAP_TRACK_MODIFY, on_cmap, NULL, &track));
-	OK(confdb_initialize(&confdb, &(confdb_callbacks_t) { NULL, NULL, on_confdb, NULL }));
+	OK(cmap_track_add(cmap, "samkeys.n", CMAP_TRACK_MODIFY, on_cmap, nullptr, &track));
+	OK(confdb_initialize(&confdb,
+	    &(confdb_callbacks_t) { nullptr, nullptr, on_confdb, nullptr }));
 	OK(confdb_object_find_start(confdb, OBJECT_PARENT_HANDLE));
 	OK(confdb_object_find(confdb, OBJECT_PARENT_HANDLE, "samkeys", 7, &object));
 	OK(confdb_track_changes(confdb, object, CONFDB_TRACK_DEPTH_ONE));
-	OK(cpg_initialize(&cpg, &(cpg_callbacks_t) { on_message, NULL }));
+	OK(cpg_initialize(&cpg, &(cpg_callbacks_t) { on_message, nullptr }));
 	OK(cpg_join(cpg, &group));
-	OK(cpg_initialize(&unused, NULL));
+	OK(cpg_initialize(&unused, nullptr));
 	OK(cpg_join(unused, &(struct cpg_name) { 6, "unused" }));
 	OK(quorum_initialize(&quorum, &(quorum_callbacks_t) { on_quorum }, &number));
 	OK(quorum_trackstart(quorum, flags));
-	OK(votequorum_initialize(&votes, &(votequorum_callbacks_t) { on_votes, NULL, NULL }));
+	OK(votequorum_initialize(&votes, &(votequorum_callbacks_t) { on_votes, nullptr, nullptr }));
 	OK(votequorum_trackstart(votes, 7, flags));
-	OK(corosync_cfg_initialize(&cfg, NULL));
+	OK(corosync_cfg_initialize(&cfg, nullptr));
 	OK(cmap_fd_get(cmap, &cmap_fd));
 	OK(confdb_fd_get(confdb, &confdb_fd));
 	OK(cpg_fd_get(cpg, &cpg_fd));
@@ -197,7 +197,7 @@ state_is(const char *state)
 	char text[32] = "";
 	size_t len = sizeof text;
 
-	(void) cmap_get(cmap, key("state"), text, &len, NULL);
+	(void) cmap_get(cmap, key("state"), text, &len, nullptr);
 	return strcmp(text, state) == 0;
 }
 
@@ -253,7 +253,7 @@ go_block(void)
 
 	(void) sigemptyset(&go);
 	(void) sigaddset(&go, SIGUSR1);
-	(void) sigprocmask(SIG_BLOCK, &go, NULL);
+	(void) sigprocmask(SIG_BLOCK, &go, nullptr);
 	return go;
 }
 
@@ -275,12 +275,12 @@ gone(void)
 	supervise(0);
 	OK(sam_start());
 	if (instance == 2) {
-		const time_t begin = time(NULL);
+		const time_t begin = time(nullptr);
 
 		/* The calls fail at once.  A wait for the lock of the ring would take 0.2 s. */
 		for (int i = 0; i < 100; i++)
 			EXPECT(cmap_set_uint8(cmap, "samkeys.n", 1) == CS_ERR_LIBRARY
-			    && time(NULL) < begin + WAIT_MS / 1000);
+			    && time(nullptr) < begin + WAIT_MS / 1000);
 		EXPECT(cmap_dispatch(cmap, CS_DISPATCH_BLOCKING) == CS_ERR_LIBRARY);
 		OK(cmap_finalize(cmap));
 	} else {
@@ -308,7 +308,7 @@ busy(void)
 {
 	cmap_track_handle_t track;
 
-	OK(cmap_track_add(cmap, "samkeys.busy", CMAP_TRACK_ADD, on_busy, NULL, &track));
+	OK(cmap_track_add(cmap, "samkeys.busy", CMAP_TRACK_ADD, on_busy, nullptr, &track));
 	OK(cmap_set_uint8(cmap, "samkeys.busy", 1));
 	OK(cmap_dispatch(cmap, CS_DISPATCH_ONE));
 	OK(cmap_initialize(&cmap));

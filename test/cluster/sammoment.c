@@ -18,7 +18,6 @@
  */
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,16 +45,15 @@ say(const char *word)
 }
 
 static void
-on_term(int number)
+on_term(int)
 {
-	(void) number;
 	finalized = sam_finalize() == CS_OK;
 }
 
 static cpg_handle_t
 connect_or_exit(void)
 {
-	cpg_callbacks_t callbacks = { NULL, NULL };
+	cpg_callbacks_t callbacks = { nullptr, nullptr };
 	cpg_handle_t handle;
 
 	if (cpg_initialize(&handle, &callbacks) != CS_OK)
@@ -66,9 +64,9 @@ connect_or_exit(void)
 static void
 first_instance_prepare(const char *gate)
 {
-	if (gate != NULL)
+	if (gate != nullptr)
 		say("gate");
-	while (gate != NULL && access(gate, F_OK) < 0)
+	while (gate != nullptr && access(gate, F_OK) < 0)
 		(void) usleep(GATE_LOOK_US);
 	if (habit_is("quits"))
 		(void) sam_finalize();
@@ -106,10 +104,10 @@ main(int argc, char **argv)
 	if (argc < 3 || argc > 4)
 		return 2;
 	habit = argv[2];
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	if (habit_is("inherits"))
 		handle = connect_or_exit();
-	if (sam_initialize(0, (sam_recovery_policy_t) strtol(argv[1], NULL, 10)) != CS_OK
+	if (sam_initialize(0, (sam_recovery_policy_t) strtol(argv[1], nullptr, 10)) != CS_OK
 	    || sam_register(&instance) != CS_OK)
 		return 2;
 	(void) alarm(LIFE_S);

@@ -19,7 +19,6 @@
  */
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,35 +38,22 @@ on_signal(int number)
 }
 
 static void
-on_finalize(int number)
+on_finalize(int)
 {
-	(void) number;
 	(void) sam_finalize();
 }
 
 static void
-on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
-    void *data, size_t len)
+on_message(cpg_handle_t, const struct cpg_name *, uint32_t, uint32_t,
+    void *, size_t)
 {
-	(void) handle;
-	(void) group;
-	(void) node;
-	(void) pid;
-	(void) data;
-	(void) len;
 }
 
 static void
-on_change(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t member_count, const struct cpg_address *left, size_t left_count,
-    const struct cpg_address *joined, size_t joined_count)
+on_change(cpg_handle_t, const struct cpg_name *, const struct cpg_address *members,
+    size_t member_count, const struct cpg_address *, size_t,
+    const struct cpg_address *, size_t)
 {
-	(void) handle;
-	(void) group;
-	(void) left;
-	(void) left_count;
-	(void) joined;
-	(void) joined_count;
 	printf("members %zu", member_count);
 	for (size_t i = 0; i < member_count; i++)
 		printf(" %u/%u", members[i].nodeid, members[i].pid);
@@ -134,13 +120,13 @@ main(int argc, char **argv)
 
 	if (argc < 3 || argc > 4)
 		return 2;
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	while (tries > 0 && !join("before", &handle, &fd)) {
 		(void) usleep(1000 * TURN_MS);
 		tries--;
 	}
-	while (needs_patience(error = sam_initialize((int) strtol(argv[1], NULL, 10),
-	    (sam_recovery_policy_t) strtol(argv[2], NULL, 10))) && tries-- > 0)
+	while (needs_patience(error = sam_initialize((int) strtol(argv[1], nullptr, 10),
+	    (sam_recovery_policy_t) strtol(argv[2], nullptr, 10))) && tries-- > 0)
 		(void) usleep(1000 * TURN_MS);
 	if (error == CS_OK)
 		error = sam_register(&instance);
@@ -149,12 +135,12 @@ main(int argc, char **argv)
 		return 1;
 	}
 	printf("instance %u %d\n", instance, (int) getpid());
-	(void) sigaction(SIGUSR1, &action, NULL);
-	(void) sigaction(SIGUSR2, &action, NULL);
+	(void) sigaction(SIGUSR1, &action, nullptr);
+	(void) sigaction(SIGUSR2, &action, nullptr);
 	if (argc == 4) {
-		(void) sigaction(SIGTERM, &action, NULL);
-		(void) sigaction(SIGUSR1, &finalize, NULL);
-		(void) usleep(1000 * (unsigned int) strtoul(argv[3], NULL, 10));
+		(void) sigaction(SIGTERM, &action, nullptr);
+		(void) sigaction(SIGUSR1, &finalize, nullptr);
+		(void) usleep(1000 * (unsigned int) strtoul(argv[3], nullptr, 10));
 	}
 	error = sam_start();
 	if (error != CS_OK) {

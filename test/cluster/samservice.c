@@ -22,20 +22,20 @@ main(void)
 	unsigned int instance, count = 0;
 	sigset_t term;
 
-	if (manager == NULL || directory == NULL || chdir(directory) < 0)
+	if (manager == nullptr || directory == nullptr || chdir(directory) < 0)
 		return 2;
 	if (sam_initialize(0, SAM_RECOVERY_POLICY_QUORUM_RESTART) != CS_OK
 	    || sam_register(&instance) != CS_OK || sam_start() != CS_OK)
 		return 1;
 	(void) sigemptyset(&term);
 	(void) sigaddset(&term, SIGTERM);
-	(void) sigprocmask(SIG_BLOCK, &term, NULL);
+	(void) sigprocmask(SIG_BLOCK, &term, nullptr);
 	(void) snprintf(address.sun_path, sizeof address.sun_path, "%s", manager);
 	(void) sendto(socket(AF_UNIX, SOCK_DGRAM, 0), "READY=1", 7, 0,
 	    (const struct sockaddr *) &address, sizeof address);
-	for (; sigtimedwait(&term, NULL, &limit) == SIGTERM; limit.tv_sec = 1)
+	for (; sigtimedwait(&term, nullptr, &limit) == SIGTERM; limit.tv_sec = 1)
 		count++;
-	if (freopen("signals", "w", stdout) == NULL)
+	if (freopen("signals", "w", stdout) == nullptr)
 		return 2;
 	printf("%u\n", count);
 	return 0;

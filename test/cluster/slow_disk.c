@@ -31,10 +31,11 @@ disk_wait(const char *variable)
 {
 	const struct timespec pause = { 0, PAUSE_MS * 1000000 };
 	const char *path = getenv(variable), *limit = getenv("SLOW_DISK_MS");
-	const long long until_ms = limit != NULL ? now_ms() + strtoll(limit, NULL, 10) : LLONG_MAX;
+	const long long until_ms = limit != nullptr
+	    ? now_ms() + strtoll(limit, nullptr, 10) : LLONG_MAX;
 
-	while (path != NULL && access(path, F_OK) == 0 && now_ms() < until_ms)
-		(void) nanosleep(&pause, NULL);
+	while (path != nullptr && access(path, F_OK) == 0 && now_ms() < until_ms)
+		(void) nanosleep(&pause, nullptr);
 }
 
 int __attribute__((visibility("default")))

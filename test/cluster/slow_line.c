@@ -19,7 +19,6 @@
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,7 +46,7 @@ struct direction {		/* from one device to the other */
 
 static volatile sig_atomic_t quick;
 
-static _Noreturn void
+[[noreturn]] static void
 die(const char *what)
 {
 	fprintf(stderr, "slow_line: %s: %s\n", what, strerror(errno));
@@ -143,12 +142,12 @@ main(int argc, char **argv)
 		return 2;
 	}
 	delay_ns[0] = strtoull(argv[1], &rest, 10) * 1000000u;
-	delay_ns[1] = *rest == ',' ? strtoull(rest + 1, NULL, 10) * 1000000u : delay_ns[0];
+	delay_ns[1] = *rest == ',' ? strtoull(rest + 1, nullptr, 10) * 1000000u : delay_ns[0];
 	way[0].from = way[1].to = device_open(argv[2], argv[3]);
 	way[1].from = way[0].to = device_open(argv[4], argv[5]);
 	for (size_t i = 0; i < 2; i++) {
 		way[i].packet = calloc(PACKETS_MAX, sizeof *way[i].packet);
-		if (way[i].packet == NULL)
+		if (way[i].packet == nullptr)
 			die("memory");
 	}
 	if (signal(SIGUSR1, on_signal) == SIG_ERR || signal(SIGUSR2, on_signal) == SIG_ERR)
@@ -168,7 +167,7 @@ main(int argc, char **argv)
 			timeout.tv_sec = 0;
 			timeout.tv_nsec = due_ns > now ? (long) (due_ns - now) : 0;
 		}
-		(void) ppoll(poll_fd, 2, &timeout, NULL);
+		(void) ppoll(poll_fd, 2, &timeout, nullptr);
 		for (size_t i = 0; i < 2; i++)
 			take(&way[i], now_ns() + delay_ns[i]);
 	}

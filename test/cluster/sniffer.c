@@ -14,7 +14,6 @@
 #include <linux/if_packet.h>
 #include <linux/virtio_net.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,9 +40,8 @@ static struct {
 static volatile sig_atomic_t stopped;
 
 static void
-on_signal(int signal)
+on_signal(int)
 {
-	(void) signal;
 	stopped = 1;
 }
 
@@ -77,8 +75,8 @@ frame_take(const uint8_t *data, size_t len)
 
 	if (len == 0)		/* makes the machine look for another's hardware address */
 		return;
-	for (char **word = sniffer.words; *word != NULL; word++)
-		if (memmem(data, len, *word, strlen(*word)) != NULL)
+	for (char **word = sniffer.words; *word != nullptr; word++)
+		if (memmem(data, len, *word, strlen(*word)) != nullptr)
 			fault(*word);
 	if (len < HEADER_BYTES || memcmp(data, "CSTr\002", 5) != 0) {
 		fault("a datagram is no sealed frame");
@@ -150,19 +148,18 @@ packets_open(void)
 }
 
 int
-main(int argc, char **argv)
+main(int, char **argv)
 {
 	static uint8_t packet[1 << 17];
 	int fd = packets_open();
 
-	(void) argc;
 	if (fd < 0) {
 		perror("sniffer");
 		return 2;
 	}
 	sniffer.words = argv + 1;
 	sniffer.seen = calloc(SLOTS, sizeof *sniffer.seen);
-	if (sniffer.seen == NULL)
+	if (sniffer.seen == nullptr)
 		return 2;
 	(void) signal(SIGTERM, on_signal);
 	printf("ready\n");

@@ -34,9 +34,9 @@ names_note(int disk, const char *path, int to)
 	DIR *dir = opendir(path);
 	const struct dirent *entry;
 
-	if (dir == NULL)
+	if (dir == nullptr)
 		abort();
-	while ((entry = readdir(dir)) != NULL) {
+	while ((entry = readdir(dir)) != nullptr) {
 		if (entry->d_name[0] == '.')
 			continue;
 		inode_hold(disk, dirfd(dir), entry->d_name, entry->d_ino);
@@ -60,7 +60,7 @@ int __attribute__((visibility("default")))
 fsync(int fd)
 {
 	const char *dir = getenv("SYNCED_DISK");
-	const int disk = dir == NULL ? -1 : open(dir, O_RDONLY | O_CLOEXEC);
+	const int disk = dir == nullptr ? -1 : open(dir, O_RDONLY | O_CLOEXEC);
 	char path[32], name[32];
 	struct stat st;
 	int to;
@@ -77,7 +77,7 @@ fsync(int fd)
 		const int from = open(path, O_RDONLY | O_CLOEXEC);
 
 		inode_hold(disk, AT_FDCWD, path, st.st_ino);
-		(void) sendfile(to, from, NULL, (size_t) st.st_size);
+		(void) sendfile(to, from, nullptr, (size_t) st.st_size);
 		(void) close(from);
 	}
 	(void) close(to);

@@ -9,7 +9,6 @@
  * not done is tried again.
  */
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -36,7 +35,7 @@ pay(unsigned long number)
 	int fd = socket(AF_UNIX, SOCK_STREAM, 0);
 
 	len = (size_t) snprintf(address.sun_path + 1, sizeof address.sun_path - 1, "savings/%s",
-	    instance != NULL ? instance : "");
+	    instance != nullptr ? instance : "");
 	if (connect(fd, (const struct sockaddr *) &address,
 	    (socklen_t) (offsetof(struct sockaddr_un, sun_path) + 1 + len)) < 0) {
 		(void) close(fd);
@@ -60,7 +59,7 @@ pay(unsigned long number)
 int
 main(int argc, char **argv)
 {
-	const unsigned long wanted = argc == 2 ? strtoul(argv[1], NULL, 10) : 0;
+	const unsigned long wanted = argc == 2 ? strtoul(argv[1], nullptr, 10) : 0;
 	unsigned long done = 0, retries = 0;
 
 	for (unsigned long i = 0; done < wanted && retries < RETRIES_MAX; i++) {

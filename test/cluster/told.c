@@ -43,7 +43,7 @@ must(const char *call, cs_error_t error)
 	_exit(1);
 }
 
-__attribute__((noreturn)) static void *
+[[noreturn]] static void *
 answers_follow(void *connection)
 {
 	const quorum_handle_t handle = *(quorum_handle_t *) connection;
@@ -64,7 +64,7 @@ answers_follow(void *connection)
 	}
 }
 
-__attribute__((noreturn)) static void *
+[[noreturn]] static void *
 info_follow(void *connection)
 {
 	const votequorum_handle_t handle = *(votequorum_handle_t *) connection;
@@ -101,12 +101,12 @@ main(void)
 
 	setlinebuf(stdout);
 	/* The libraries of the distribution can fail when threads connect at the same time. */
-	must("quorum_initialize", quorum_initialize(&asking, NULL, &type));
-	must("votequorum_initialize", votequorum_initialize(&votes, NULL));
+	must("quorum_initialize", quorum_initialize(&asking, nullptr, &type));
+	must("votequorum_initialize", votequorum_initialize(&votes, nullptr));
 	must("quorum_model_initialize", quorum_model_initialize(&handle, QUORUM_MODEL_V1,
-	    (quorum_model_data_t *) &calls, &type, NULL));
-	if (pthread_create(&answers, NULL, answers_follow, &asking) != 0
-	    || pthread_create(&info, NULL, info_follow, &votes) != 0)
+	    (quorum_model_data_t *) &calls, &type, nullptr));
+	if (pthread_create(&answers, nullptr, answers_follow, &asking) != 0
+	    || pthread_create(&info, nullptr, info_follow, &votes) != 0)
 		return 1;
 	must("quorum_trackstart", quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
 	must("quorum_dispatch", quorum_dispatch(handle, CS_DISPATCH_BLOCKING));

@@ -31,7 +31,7 @@ note(const struct toy *toy, const char *key, uint32_t number)
 {
 	const struct cs_value value = { CS_VALUE_UINT32, &number, sizeof number };
 
-	(void) toy->ops->store(toy->host)->set(toy->host, NULL, key, &value);
+	(void) toy->ops->store(toy->host)->set(toy->host, nullptr, key, &value);
 }
 
 static int
@@ -71,7 +71,7 @@ toy_init(struct cs_host *host, void **ret_instance)
 	};
 	struct toy *toy = calloc(1, sizeof *toy);
 
-	if (toy == NULL)
+	if (toy == nullptr)
 		return -ENOMEM;
 	toy->host = host;
 	toy->ops = cs_host_ops(host);
@@ -130,18 +130,14 @@ toy_changed(void *instance, const struct cs_store_change *change)
 }
 
 static int
-toy_conn_open(void *instance, struct cs_conn *conn)
+toy_conn_open(void *, struct cs_conn *)
 {
-	(void) instance;
-	(void) conn;
 	return 0;
 }
 
 static void
-toy_conn_close(void *instance, struct cs_conn *conn)
+toy_conn_close(void *, struct cs_conn *)
 {
-	(void) instance;
-	(void) conn;
 }
 
 static void
@@ -153,11 +149,10 @@ toy_request(void *instance, struct cs_conn *conn, const struct cs_request *reque
 }
 
 static void
-toy_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+toy_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_t len)
 {
 	char key[64];
 
-	(void) incarnation;
 	(void) snprintf(key, sizeof key, "toy.%.*s.%" PRIu32, (int) len, (const char *) data,
 	    node_id);
 	note(instance, key, 1);
@@ -184,13 +179,11 @@ say(struct toy *toy, const char *word)
 }
 
 static void
-toy_sync_init(void *instance, const struct cs_configuration *transitional,
-    const struct cs_configuration *regular)
+toy_sync_init(void *instance, const struct cs_configuration *,
+    const struct cs_configuration *)
 {
 	struct toy *toy = instance;
 
-	(void) transitional;
-	(void) regular;
 	toy->sent = false;
 }
 

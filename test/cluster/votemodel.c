@@ -38,7 +38,7 @@ int
 main(void)
 {
 	/* Numbers and positions instead of names check the binary interface. */
-	votequorum_model_v1_data_t model = { 2, on_quorum, on_expected, on_nodes, NULL };
+	votequorum_model_v1_data_t model = { 2, on_quorum, on_expected, on_nodes, nullptr };
 	char extra[VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE] = "";
 	uint32_t size = sizeof extra;
 	votequorum_handle_t handle;

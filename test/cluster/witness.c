@@ -15,7 +15,6 @@
  */
 #include <inttypes.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -104,9 +103,8 @@ on_group(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_add
 }
 
 static void
-on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *nodes)
+on_ring(cpg_handle_t, struct cpg_ring_id ring, uint32_t count, const uint32_t *nodes)
 {
-	(void) handle;
 	printf("ring %" PRIu32 ".%" PRIu64, ring.nodeid, ring.seq);
 	nodes_print(nodes, count);
 }
@@ -182,11 +180,11 @@ daemon_connect(void)
 	unsigned int node;
 	uint32_t type;
 
-	if (cpg_model_initialize(&cpg, CPG_MODEL_V1, (cpg_model_data_t *) &group_calls, NULL)
+	if (cpg_model_initialize(&cpg, CPG_MODEL_V1, (cpg_model_data_t *) &group_calls, nullptr)
 	    != CS_OK)
 		return false;
 	if (quorum_model_initialize(&quorum, QUORUM_MODEL_V1, (quorum_model_data_t *) &quorum_calls,
-	    &type, NULL) == CS_OK) {
+	    &type, nullptr) == CS_OK) {
 		if (quorum_trackstart(quorum, CS_TRACK_CURRENT | CS_TRACK_CHANGES) == CS_OK
 		    && cpg_local_get(cpg, &node) == CS_OK && cpg_join(cpg, &name) == CS_OK)
 			return printf("self %u:%d\n", node, (int) getpid()) > 0;
@@ -199,15 +197,15 @@ daemon_connect(void)
 int
 main(int argc, char **argv)
 {
-	uint64_t number, send_us = 0, words[WORDS_MAX] = { 0 };
+	uint64_t number, send_us = 0, words[WORDS_MAX] = {};
 	struct pollfd fd = { .events = POLLIN };
-	const int ask_ms = argc > 2 ? (int) strtol(argv[2], NULL, 10) : ASK_MS;
+	const int ask_ms = argc > 2 ? (int) strtol(argv[2], nullptr, 10) : ASK_MS;
 
 	if (argc < 2)
 		return 2;
-	number = strtoull(argv[1], NULL, 10);
+	number = strtoull(argv[1], nullptr, 10);
 	for (int tries = 0; !daemon_connect(); tries++)
-		if (tries > 6000 || poll(NULL, 0, 20) < 0)
+		if (tries > 6000 || poll(nullptr, 0, 20) < 0)
 			return 1;
 	if (cpg_fd_get(cpg, &fd.fd) != CS_OK)
 		return 1;

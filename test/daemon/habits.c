@@ -88,7 +88,7 @@ timer_start(void)
 {
 	const struct itimerspec time = { .it_value.tv_nsec = 1 + draw(TIMER_NS_MAX) };
 
-	(void) timer_settime(timer, 0, &time, NULL);
+	(void) timer_settime(timer, 0, &time, nullptr);
 }
 
 /* Handlers free memory, if only through exit().  replica_overview(3) does not allow that. */
@@ -106,11 +106,10 @@ allocator_use(void)
 /* A signal can come between the start of a callback and its first statement.  A dispatch in the
  * handler would then seem to overtake that callback, so only handlers at points dispatch. */
 static void
-on_signal(int number)
+on_signal(int)
 {
 	const int error = errno;
 
-	(void) number;
 	handler_runs = true;
 	report->interruptions++;
 	allocator_use();
@@ -244,7 +243,7 @@ program_watch(pid_t program)
 	}
 	if (!has_ended) {
 		(void) kill(program, SIGKILL);
-		(void) waitpid(program, NULL, 0);
+		(void) waitpid(program, nullptr, 0);
 	}
 }
 
@@ -269,7 +268,7 @@ run_once(const char *directory)
 
 	(void) snprintf(run.directory, sizeof run.directory, "%s/%d.%u", directory, getpid(),
 	    count++);
-	*report = (struct report) { 0 };
+	*report = (struct report) {};
 	memset(received, 0, sizeof received);
 	left_count = 0;
 	program = fork();
@@ -289,7 +288,7 @@ is_selected(char *const *names)
 	const char *const ours[] = { run.activity->name, handler_names[run.handler],
 	    trigger_names[run.trigger] };
 
-	for (size_t i = 0; i < sizeof ours / sizeof ours[0] && names[i] != NULL; i++)
+	for (size_t i = 0; i < sizeof ours / sizeof ours[0] && names[i] != nullptr; i++)
 		if (strcmp(names[i], ours[i]) != 0)
 			return false;
 	return run.trigger == TIMER || !run.activity->waits;
@@ -299,14 +298,14 @@ int
 main(int argc, char **argv)
 {
 	unsigned int run_count = 0, interruptions = 0, refusals = 0;
-	const long first_seed = argc < 4 ? 0 : strtol(argv[2], NULL, 10);
-	const long repeat_count = argc < 4 ? 0 : strtol(argv[3], NULL, 10);
+	const long first_seed = argc < 4 ? 0 : strtol(argv[2], nullptr, 10);
+	const long repeat_count = argc < 4 ? 0 : strtol(argv[3], nullptr, 10);
 
 	if (repeat_count <= 0)
 		return 2;
 	run.activity = activities;
-	report = mmap(NULL, sizeof *report, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
-	    0);
+	report = mmap(nullptr, sizeof *report, PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (report == MAP_FAILED)
 		failure("there is no memory");
 	for (int i = 0; i < HABITS_GROUPS; i++)

@@ -5,7 +5,6 @@
  */
 #ifndef TEST_DAEMON_HABITS_H
 #define TEST_DAEMON_HABITS_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -46,7 +45,7 @@ extern const struct activity activities[];
 extern const size_t activity_count;
 
 /* habits.c: prints the text, and ends the process at once. */
-__attribute__((noreturn, format(printf, 1, 2))) void failure(const char *format, ...);
+[[noreturn]] __attribute__((format(printf, 1, 2))) void failure(const char *format, ...);
 
 /* habits_calls.c */
 void handles_open(const struct activity *activity, const char *directory);

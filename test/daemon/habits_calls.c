@@ -91,7 +91,7 @@ on_key(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const cha
 {
 	(void) track, (void) event, (void) value, (void) before, (void) context;
 	point();
-	MUST(cmap_get(handle, key, NULL, NULL, NULL));
+	MUST(cmap_get(handle, key, nullptr, nullptr, nullptr));
 }
 
 static void
@@ -110,7 +110,7 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t coun
 {
 	(void) quorate, (void) ring, (void) count, (void) nodes;
 	point();
-	MUST(quorum_getquorate(handle, &(int) { 0 }));
+	MUST(quorum_getquorate(handle, &(int) {}));
 }
 
 static void
@@ -119,7 +119,7 @@ on_votes(votequorum_handle_t handle, uint64_t context, uint32_t quorate, uint32_
 {
 	(void) context, (void) quorate, (void) count, (void) nodes;
 	point();
-	MUST(votequorum_getinfo(handle, 1, &(struct votequorum_info) { 0 }));
+	MUST(votequorum_getinfo(handle, 1, &(struct votequorum_info) {}));
 }
 
 static int
@@ -127,14 +127,13 @@ on_apply(void *context, const void *data, size_t len, void *request)
 {
 	(void) context, (void) data, (void) len, (void) request;
 	point();
-	MUST(replica_status_get(handles[REPLICA], &(struct replica_status) { 0 }));
+	MUST(replica_status_get(handles[REPLICA], &(struct replica_status) {}));
 	return 0;
 }
 
 static int
-on_snapshot(void *context, int fd)
+on_snapshot(void *, int fd)
 {
-	(void) context;
 	if (fd <= STDERR_FILENO)
 		failure("a snapshot has the descriptor %d", fd);
 	point();
@@ -169,26 +168,26 @@ handle_open(enum library library, uint64_t *handle, const char *directory)
 	switch (library) {
 	case CPG:
 	case CPG_OTHER:
-		return cpg_initialize(handle, &(cpg_callbacks_t) { on_message, NULL });
+		return cpg_initialize(handle, &(cpg_callbacks_t) { on_message, nullptr });
 	case CFG:
-		return corosync_cfg_initialize(handle, NULL);
+		return corosync_cfg_initialize(handle, nullptr);
 	case CMAP:
 		return cmap_initialize(handle);
 	case CONFDB:
 		return confdb_initialize(handle,
 		    &(confdb_callbacks_t) { .confdb_key_change_notify_fn = on_confdb_key });
 	case QUORUM:
-		return quorum_initialize(handle, &(quorum_callbacks_t) { on_quorum }, NULL);
+		return quorum_initialize(handle, &(quorum_callbacks_t) { on_quorum }, nullptr);
 	case VOTEQUORUM:
 		return votequorum_initialize(handle,
 		    &(votequorum_callbacks_t) { .votequorum_quorum_notify_fn = on_votes });
 	case CLIENT:
-		return corosync_client_connect(handle, "cfg", NULL, NULL);
+		return corosync_client_connect(handle, "cfg", nullptr, nullptr);
 	case REPLICA:
 		return replica_initialize(handle, handle == &handles[REPLICA] ? "habits" : "spare",
-		    &(replica_callbacks_t) { on_apply, on_snapshot, on_restore, on_done, NULL },
+		    &(replica_callbacks_t) { on_apply, on_snapshot, on_restore, on_done, nullptr },
 		    &(struct replica_options) { .count = 1, .restart = 1, .directory = directory },
-		    NULL);
+		    nullptr);
 	case SAM:
 	case NONE:
 		break;
@@ -212,11 +211,11 @@ handles_open(const struct activity *activity, const char *directory)
 	has_replica = activity->library == REPLICA || activity->has_directory;
 	if (has_sam) {
 		MUST(sam_initialize(60000, SAM_RECOVERY_POLICY_QUIT));
-		MUST(sam_register(NULL));
+		MUST(sam_register(nullptr));
 		MUST(sam_hc_callback_register(on_health_check));
 	}
 	for (enum library i = CPG; i <= (has_replica ? REPLICA : CLIENT); i++)
-		if (handle_open(i, &handles[i], activity->has_directory ? directory : NULL)
+		if (handle_open(i, &handles[i], activity->has_directory ? directory : nullptr)
 		    != CS_OK)
 			failure("library %d cannot connect", i);
 	for (int i = 0; i < HABITS_GROUPS; i++)
@@ -262,24 +261,24 @@ handle_use(enum library library)
 	case CPG_OTHER:
 		return message_send(STREAM_OTHER, 24, 1);
 	case CFG:
-		return corosync_cfg_local_get(handle, &(unsigned int) { 0 });
+		return corosync_cfg_local_get(handle, &(unsigned int) {});
 	case CMAP:
-		return cmap_get_uint32(handle, KEY, &(uint32_t) { 0 });
+		return cmap_get_uint32(handle, KEY, &(uint32_t) {});
 	case CONFDB:
 		return confdb_object_iter_destroy(handle, OBJECT_PARENT_HANDLE) == CS_ERR_BAD_HANDLE
 		    ? CS_ERR_BAD_HANDLE : CS_OK;
 	case QUORUM:
-		return quorum_getquorate(handle, &(int) { 0 });
+		return quorum_getquorate(handle, &(int) {});
 	case VOTEQUORUM:
-		return votequorum_getinfo(handle, 1, &(struct votequorum_info) { 0 });
+		return votequorum_getinfo(handle, 1, &(struct votequorum_info) {});
 	case CLIENT:
-		return corosync_client_call(handle, CFG_CALL_LOCAL, NULL, 0, reply, sizeof reply,
-		    NULL);
+		return corosync_client_call(handle, CFG_CALL_LOCAL, nullptr, 0, reply, sizeof reply,
+		    nullptr);
 	case REPLICA:
 		return !has_replica ? CS_OK
-		    : replica_status_get(handle, &(struct replica_status) { 0 });
+		    : replica_status_get(handle, &(struct replica_status) {});
 	case SAM:
-		return has_sam ? sam_data_getsize(&(size_t) { 0 }) : CS_OK;
+		return has_sam ? sam_data_getsize(&(size_t) {}) : CS_OK;
 	case NONE:
 		break;
 	}
@@ -353,12 +352,12 @@ cpg_call_round(void)
 	cpg_iteration_handle_t iteration;
 	void *buffer;
 
-	MUST(cpg_membership_get(handles[CPG], &group, members, &(int) { 0 }));
+	MUST(cpg_membership_get(handles[CPG], &group, members, &(int) {}));
 	if (cpg_join(handles[CPG], &group) == CS_OK && !are_closed)
 		failure("a member has joined again");
 	if (MUST(cpg_zcb_alloc(handles[CPG], 100, &buffer)))
 		MUST(cpg_zcb_free(handles[CPG], buffer));
-	if (!MUST(cpg_iteration_initialize(handles[CPG], CPG_ITERATION_ALL, NULL, &iteration)))
+	if (!MUST(cpg_iteration_initialize(handles[CPG], CPG_ITERATION_ALL, nullptr, &iteration)))
 		return;
 	MUST(cpg_iteration_next(iteration, &entry));
 	MUST(cpg_iteration_finalize(iteration));
@@ -368,7 +367,7 @@ static void
 cfg_round(void)
 {
 	MUST(corosync_cfg_node_status_get(handles[CFG], 1, CFG_NODE_STATUS_V1,
-	    &(struct corosync_cfg_node_status_v1) { 0 }));
+	    &(struct corosync_cfg_node_status_v1) {}));
 	MUST(corosync_cfg_trackstart(handles[CFG], 0));
 	MUST(corosync_cfg_trackstop(handles[CFG]));
 	MUST(corosync_cfg_dispatch(handles[CFG], CS_DISPATCH_ALL));
@@ -382,15 +381,15 @@ cmap_round(void)
 	uint64_t part;
 
 	if (MUST(cmap_iter_init(cmap, "totem.", &part))) {
-		MUST(cmap_iter_next(cmap, part, key, NULL, NULL));
+		MUST(cmap_iter_next(cmap, part, key, nullptr, nullptr));
 		MUST(cmap_iter_finalize(cmap, part));
 	}
-	if (MUST(cmap_track_add(cmap, KEY, CMAP_TRACK_MODIFY, on_key, NULL, &part))) {
+	if (MUST(cmap_track_add(cmap, KEY, CMAP_TRACK_MODIFY, on_key, nullptr, &part))) {
 		MUST(cmap_inc(cmap, KEY));
 		MUST(cmap_dispatch(cmap, CS_DISPATCH_ONE));
 		MUST(cmap_track_delete(cmap, part));
 	}
-	if (cmap_get_string(cmap, KEY, &(char *) { NULL }) == CS_OK)
+	if (cmap_get_string(cmap, KEY, &(char *) { nullptr }) == CS_OK)
 		failure("a number was read as a string");
 }
 
@@ -404,7 +403,7 @@ confdb_round(void)
 	if (!MUST(confdb_object_find(confdb, OBJECT_PARENT_HANDLE, "habits", 6, &object)))
 		return;
 	MUST(confdb_track_changes(confdb, object, CONFDB_TRACK_DEPTH_RECURSIVE));
-	MUST(confdb_key_increment(confdb, object, "count", 5, &(unsigned int) { 0 }));
+	MUST(confdb_key_increment(confdb, object, "count", 5, &(unsigned int) {}));
 	MUST(confdb_dispatch(confdb, CS_DISPATCH_ONE));
 	MUST(confdb_stop_track_changes(confdb));
 }
@@ -435,7 +434,7 @@ replica_round(void)
 {
 	const unsigned int before = done_count;
 
-	if (!MUST(replica_submit(handles[REPLICA], "command", 7, -1, NULL)))
+	if (!MUST(replica_submit(handles[REPLICA], "command", 7, -1, nullptr)))
 		return;
 	while (done_count == before && !are_closed)
 		MUST(replica_dispatch(handles[REPLICA], CS_DISPATCH_ONE));
@@ -455,7 +454,7 @@ spare_open_and_close(enum library library)
 {
 	uint64_t spare;
 
-	if (MUST(handle_open(library, &spare, NULL)))
+	if (MUST(handle_open(library, &spare, nullptr)))
 		MUST(finalizers[library](spare));
 }
 

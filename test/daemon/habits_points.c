@@ -12,7 +12,7 @@
 
 #include "test/daemon/habits.h"
 
-static _Thread_local volatile bool is_counting;
+static thread_local volatile bool is_counting;
 static long passed_count, wanted;
 
 void
@@ -46,7 +46,7 @@ void *__libc_calloc(size_t count, size_t size);
 void *__libc_realloc(void *memory, size_t size);
 void __libc_free(void *memory);
 
-static _Thread_local volatile bool is_allocating;
+static thread_local volatile bool is_allocating;
 
 /* The real allocator would hang or corrupt its lists, but only in a few of many runs. */
 static void
@@ -83,7 +83,7 @@ realloc(void *memory, size_t size)
 void
 free(void *memory)
 {
-	if (memory != NULL)
+	if (memory != nullptr)
 		allocator_pass();
 	__libc_free(memory);
 }
@@ -95,7 +95,7 @@ pthread_mutex_lock(pthread_mutex_t *mutex)
 {
 	int r;
 
-	if (real_lock == NULL)
+	if (real_lock == nullptr)
 		*(void **) &real_lock = dlsym(RTLD_NEXT, "pthread_mutex_lock");
 	r = real_lock(mutex);
 	point();
@@ -105,7 +105,7 @@ pthread_mutex_lock(pthread_mutex_t *mutex)
 int
 pthread_mutex_unlock(pthread_mutex_t *mutex)
 {
-	if (real_unlock == NULL)
+	if (real_unlock == nullptr)
 		*(void **) &real_unlock = dlsym(RTLD_NEXT, "pthread_mutex_unlock");
 	point();
 	return real_unlock(mutex);

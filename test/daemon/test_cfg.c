@@ -24,7 +24,7 @@ static void
 setup(void)
 {
 	cfg_daemon_start();
-	ck_assert_int_eq(corosync_cfg_initialize(&handle, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&handle, nullptr), CS_OK);
 }
 
 static void
@@ -108,18 +108,18 @@ START_TEST(all_nodes_and_ignoring)
 	for (unsigned int i = 0; i < CFG_DAEMON_NODES; i++)
 		ck_assert_uint_eq(nodes[i].nodeid, i + 1);
 	ck_assert_int_eq(corosync_cfg_ignore(handle, ids, 2), CS_OK);
-	ck_assert_int_eq(corosync_cfg_nodes_get(handle, NULL, 3, &count, nodes), CS_OK);
+	ck_assert_int_eq(corosync_cfg_nodes_get(handle, nullptr, 3, &count, nodes), CS_OK);
 	ck_assert_uint_eq(count, CFG_DAEMON_NODES);
 	ck_assert_uint_eq(nodes[2].ignored, 1);
 	ids[1] = CFG_DAEMON_LOCAL;
 	ck_assert_int_eq(corosync_cfg_ignore(handle, ids, 2), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(corosync_cfg_ignore(handle, ids, 130), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_cfg_ignore(handle, NULL, 1), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_cfg_nodes_get(handle, NULL, 128, &count, nodes), CS_OK);
+	ck_assert_int_eq(corosync_cfg_ignore(handle, nullptr, 1), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_cfg_nodes_get(handle, nullptr, 128, &count, nodes), CS_OK);
 	ck_assert_uint_eq(nodes[2].ignored, 1);
 	ck_assert_uint_eq(nodes[98].ignored, 1);
-	ck_assert_int_eq(corosync_cfg_ignore(handle, NULL, 0), CS_OK);
-	ck_assert_int_eq(corosync_cfg_nodes_get(handle, NULL, 128, &count, nodes), CS_OK);
+	ck_assert_int_eq(corosync_cfg_ignore(handle, nullptr, 0), CS_OK);
+	ck_assert_int_eq(corosync_cfg_nodes_get(handle, nullptr, 128, &count, nodes), CS_OK);
 	ck_assert_uint_eq(nodes[2].ignored, 0);
 }
 END_TEST
@@ -150,7 +150,7 @@ START_TEST(all_links)
 	ck_assert(links[0].connected && links[0].in_use);
 	ck_assert(!links[1].connected && !links[1].tx_connected && links[1].rx_connected);
 	ck_assert_uint_eq(links[2 * 7 + 1].loss_permille, 105);
-	ck_assert_int_eq(corosync_cfg_links_get(handle, 1, &count, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_cfg_links_get(handle, 1, &count, nullptr), CS_ERR_INVALID_PARAM);
 }
 END_TEST
 
@@ -224,7 +224,7 @@ START_TEST(rights_to_reopen_log_files)
 	if (!test_is_root("rights_to_reopen_log_files"))
 		return;
 	ck_assert_int_eq(seteuid(65534), 0);
-	ck_assert_int_eq(corosync_cfg_initialize(&other, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&other, nullptr), CS_OK);
 	ck_assert_int_eq(corosync_cfg_reopen_log_files(other), CS_ERR_ACCESS);
 	ck_assert_int_eq(corosync_cfg_finalize(other), CS_OK);
 	ck_assert_int_eq(seteuid(0), 0);
@@ -237,10 +237,10 @@ START_TEST(bad_arguments)
 	unsigned int id;
 	int32_t fd;
 
-	ck_assert_int_eq(corosync_cfg_initialize(NULL, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_cfg_local_get(handle, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_cfg_initialize(nullptr, nullptr), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_cfg_local_get(handle, nullptr), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(corosync_cfg_local_get(0, &id), CS_ERR_BAD_HANDLE);
-	ck_assert_int_eq(corosync_cfg_node_status_get(handle, 1, CFG_NODE_STATUS_V1, NULL),
+	ck_assert_int_eq(corosync_cfg_node_status_get(handle, 1, CFG_NODE_STATUS_V1, nullptr),
 	    CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(corosync_cfg_dispatch(handle, (cs_dispatch_flags_t) 9),
 	    CS_ERR_INVALID_PARAM);
@@ -248,7 +248,7 @@ START_TEST(bad_arguments)
 	ck_assert_int_eq(corosync_cfg_dispatch(handle, CS_DISPATCH_ONE_NONBLOCKING),
 	    CS_ERR_TRY_AGAIN);
 	ck_assert_int_eq(corosync_cfg_fd_get(handle, &fd), CS_OK);
-	ck_assert_int_eq(corosync_cfg_initialize(&second, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&second, nullptr), CS_OK);
 	ck_assert_int_eq(corosync_cfg_finalize(second), CS_OK);
 	ck_assert_int_eq(corosync_cfg_finalize(second), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(corosync_cfg_local_get(second, &id), CS_ERR_BAD_HANDLE);

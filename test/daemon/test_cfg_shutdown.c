@@ -28,9 +28,8 @@ static int request_flags;			/* flags of the last request; -1: none yet */
 static unsigned int questions;
 
 static void
-on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flags_t flags)
+on_shutdown(corosync_cfg_handle_t, corosync_cfg_shutdown_flags_t flags)
 {
-	(void) handle;
 	request_flags = (int) flags;
 	questions++;
 }
@@ -54,7 +53,7 @@ static void *
 thread_run(void *result)
 {
 	*(cs_error_t *) result = corosync_cfg_try_shutdown(asker, thread_flags);
-	return NULL;
+	return nullptr;
 }
 
 static cs_error_t thread_result;
@@ -63,13 +62,13 @@ static void
 ask(corosync_cfg_shutdown_flags_t flags)
 {
 	thread_flags = flags;
-	ck_assert_int_eq(pthread_create(&thread, NULL, thread_run, &thread_result), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, thread_run, &thread_result), 0);
 }
 
 static cs_error_t
 result(void)
 {
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	return thread_result;
 }
 
@@ -90,7 +89,7 @@ static void
 setup(void)
 {
 	cfg_daemon_start();
-	ck_assert_int_eq(corosync_cfg_initialize(&asker, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&asker, nullptr), CS_OK);
 	questions = 0;
 }
 
@@ -112,8 +111,8 @@ daemon_mappings(void)
 	(void) snprintf(line, sizeof line, "/proc/%d/maps", (int) cfg_daemon_pid);
 	maps = fopen(line, "re");
 	ck_assert_ptr_nonnull(maps);
-	while (fgets(line, sizeof line, maps) != NULL)
-		count += strstr(line, "/memfd:") != NULL;
+	while (fgets(line, sizeof line, maps) != nullptr)
+		count += strstr(line, "/memfd:") != nullptr;
 	(void) fclose(maps);
 	return count;
 }
@@ -198,7 +197,7 @@ START_TEST(one_request_at_a_time)
 {
 	corosync_cfg_handle_t tracker = tracker_new(), other;
 
-	ck_assert_int_eq(corosync_cfg_initialize(&other, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&other, nullptr), CS_OK);
 	ask(REQUEST);
 	wait_for_request(tracker, REQUEST);
 	ck_assert_int_eq(corosync_cfg_try_shutdown(other, REQUEST), CS_ERR_EXIST);
@@ -215,7 +214,7 @@ START_TEST(programs_that_are_not_asked)
 {
 	corosync_cfg_handle_t gone = tracker_new(), stopped = tracker_new(), mute;
 
-	ck_assert_int_eq(corosync_cfg_initialize(&mute, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&mute, nullptr), CS_OK);
 	ck_assert_int_eq(corosync_cfg_trackstart(mute, 0), CS_OK);
 	ck_assert_int_eq(corosync_cfg_finalize(asker), CS_OK);
 	asker = tracker_new();
@@ -245,7 +244,7 @@ START_TEST(requester_ends)
 	for (int i = 0; i < 10000 && daemon_mappings() >= mappings; i++)
 		(void) usleep(1000);
 	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_ERR_ACCESS);
-	ck_assert_int_eq(corosync_cfg_initialize(&other, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_initialize(&other, nullptr), CS_OK);
 	ck_assert_int_eq(corosync_cfg_trackstop(tracker), CS_OK);
 	ck_assert_int_eq(corosync_cfg_try_shutdown(other, REQUEST), CS_OK);
 	ck_assert(cfg_daemon_ended());
@@ -279,7 +278,7 @@ START_TEST(nodes_are_killed)
 	ck_assert_int_eq(corosync_cfg_kill_node(asker, CFG_DAEMON_OUTSIDER, ""),
 	    CS_ERR_NOT_SUPPORTED);
 	ck_assert_int_eq(corosync_cfg_kill_node(asker, 2, longer), CS_OK);
-	ck_assert_int_eq(corosync_cfg_kill_node(asker, CFG_DAEMON_LOCAL, NULL), CS_OK);
+	ck_assert_int_eq(corosync_cfg_kill_node(asker, CFG_DAEMON_LOCAL, nullptr), CS_OK);
 	ck_assert(cfg_daemon_ended());
 }
 END_TEST
@@ -297,7 +296,7 @@ START_TEST(engines_are_loaded)
 	/* Without this engine, the daemon receives no command to load engines. */
 	ck_assert_int_eq(corosync_cfg_service_unload(asker, "cfg", 0), CS_ERR_ACCESS);
 	ck_assert_int_eq(corosync_cfg_service_load(asker, "", 0), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_cfg_service_load(asker, NULL, 0), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_cfg_service_load(asker, nullptr, 0), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(corosync_cfg_service_load(asker, longer, 0), CS_ERR_NAME_TOO_LONG);
 	cfg_daemon_stop();
 }
@@ -316,8 +315,8 @@ START_TEST(rights)
 		ck_assert_int_eq(corosync_cfg_try_shutdown(other, IMMEDIATE), CS_ERR_ACCESS);
 		ck_assert_int_eq(corosync_cfg_kill_node(other, 2, "why"), CS_ERR_ACCESS);
 		ck_assert_int_eq(corosync_cfg_service_unload(other, "cmap", 0), CS_ERR_ACCESS);
-		ck_assert_int_eq(corosync_cfg_ignore(other, NULL, 0), CS_ERR_ACCESS);
-		ck_assert_int_eq(corosync_cfg_patience(other, 60, NULL), CS_ERR_ACCESS);
+		ck_assert_int_eq(corosync_cfg_ignore(other, nullptr, 0), CS_ERR_ACCESS);
+		ck_assert_int_eq(corosync_cfg_patience(other, 60, nullptr), CS_ERR_ACCESS);
 		ck_assert_int_eq(seteuid(0), 0);
 		ask(REQUEST);
 		wait_for_request(other, REQUEST);
@@ -335,7 +334,7 @@ shutdown_suite(void)
 	TCase *tc = tcase_create("cfg_shutdown");
 
 	tcase_set_timeout(tc, 60);
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, nullptr);
 	tcase_add_test(tc, nobody_objects);
 	tcase_add_test(tc, one_refuses_then_all_agree);
 	tcase_add_test(tc, regardless_needs_no_permission);
@@ -350,7 +349,7 @@ shutdown_suite(void)
 
 	tc = tcase_create("no_answer");
 	tcase_set_timeout(tc, 60);
-	tcase_add_checked_fixture(tc, setup_short, NULL);
+	tcase_add_checked_fixture(tc, setup_short, nullptr);
 	tcase_add_test(tc, missing_answer_refuses_a_request);
 	tcase_add_test(tc, requests_are_dispatched);
 	suite_add_tcase(suite, tc);

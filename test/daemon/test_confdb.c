@@ -6,7 +6,6 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,7 +43,7 @@ on_object(confdb_handle_t handle, hdb_handle_t parent, hdb_handle_t object, cons
 
 	ck_assert_int_eq(confdb_object_parent_get(handle, object, &found), CS_OK);
 	ck_assert(found == parent);
-	tell("new", name, name_len, NULL, 0, NULL, 0);
+	tell("new", name, name_len, nullptr, 0, nullptr, 0);
 }
 
 static void
@@ -55,27 +54,24 @@ on_object_end(confdb_handle_t handle, hdb_handle_t parent, const void *name, siz
 	/* The handle is that of an object, even if that was deleted in the meantime. */
 	if (parent != ROOT)
 		ck_assert_int_eq(confdb_object_parent_get(handle, parent, &root), CS_OK);
-	tell("end", name, name_len, NULL, 0, NULL, 0);
+	tell("end", name, name_len, nullptr, 0, nullptr, 0);
 }
 
 static void
-on_key(confdb_handle_t handle, confdb_change_type_t type, hdb_handle_t parent, hdb_handle_t object,
+on_key(confdb_handle_t, confdb_change_type_t type, hdb_handle_t, hdb_handle_t,
     const void *name, size_t name_len, const void *key, size_t key_len, const void *value,
     size_t value_len)
 {
 	static const char *const words[] = { "created", "replaced", "deleted" };
 
-	(void) handle;
-	(void) parent;
-	(void) object;
 	tell(words[type], name, name_len, key, key_len, value, value_len);
 }
 
 static void
-on_reload(confdb_handle_t handle, confdb_reload_notify_type_t type)
+on_reload(confdb_handle_t, confdb_reload_notify_type_t type)
 {
-	(void) handle;
-	tell(type == CONFDB_RELOAD_NOTIFY_START ? "reload" : "reloaded", "", 0, NULL, 0, NULL, 0);
+	tell(type == CONFDB_RELOAD_NOTIFY_START ? "reload" : "reloaded", "", 0, nullptr, 0,
+	    nullptr, 0);
 }
 
 static void
@@ -242,11 +238,11 @@ lines_create(void *data)
 	hdb_handle_t *line = data;
 	confdb_handle_t handle = 0;
 
-	ck_assert_int_eq(confdb_initialize(&handle, NULL), CS_OK);
+	ck_assert_int_eq(confdb_initialize(&handle, nullptr), CS_OK);
 	for (size_t i = 0; i < LINES; i++)
 		ck_assert_int_eq(confdb_object_create(handle, ROOT, "line", 4, &line[i]), CS_OK);
 	ck_assert_int_eq(confdb_finalize(handle), CS_OK);
-	return NULL;
+	return nullptr;
 }
 
 START_TEST(create_at_the_same_time)
@@ -255,9 +251,9 @@ START_TEST(create_at_the_same_time)
 	pthread_t thread;
 
 	for (unsigned int round = 0; round < 20; round++) {
-		ck_assert_int_eq(pthread_create(&thread, NULL, lines_create, line), 0);
+		ck_assert_int_eq(pthread_create(&thread, nullptr, lines_create, line), 0);
 		(void) lines_create(line + LINES);
-		ck_assert_int_eq(pthread_join(thread, NULL), 0);
+		ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 		/* If two were the same object, it would not exist any more. */
 		for (size_t i = 0; i < 2 * LINES; i++)
 			ck_assert_int_eq(confdb_object_destroy(confdb, line[i]), CS_OK);
@@ -276,7 +272,7 @@ numbers_draw(void *data)
 	hdb_handle_t object = 0;
 	unsigned int number = 0;
 
-	ck_assert_int_eq(confdb_initialize(&handle, NULL), CS_OK);
+	ck_assert_int_eq(confdb_initialize(&handle, nullptr), CS_OK);
 	ck_assert_int_eq(confdb_object_find_start(handle, ROOT), CS_OK);
 	ck_assert_int_eq(confdb_object_find(handle, ROOT, "queue", 5, &object), CS_OK);
 	for (size_t i = 0; i < STEPS; i++) {
@@ -285,7 +281,7 @@ numbers_draw(void *data)
 			is_drawn[number] = true;
 	}
 	ck_assert_int_eq(confdb_finalize(handle), CS_OK);
-	return NULL;
+	return nullptr;
 }
 
 START_TEST(count_at_the_same_time)
@@ -294,9 +290,9 @@ START_TEST(count_at_the_same_time)
 	pthread_t thread;
 
 	ck_assert_int_eq(cmap_set_uint32(cmap, "queue.n", 0), CS_OK);
-	ck_assert_int_eq(pthread_create(&thread, NULL, numbers_draw, is_drawn[0]), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, numbers_draw, is_drawn[0]), 0);
 	(void) numbers_draw(is_drawn[1]);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	for (size_t number = 1; number <= 2 * STEPS; number++)
 		ck_assert_int_eq(is_drawn[0][number] + is_drawn[1][number], 1);
 }
@@ -329,16 +325,16 @@ START_TEST(destroy_in_one_step)
 	pthread_t thread;
 
 	for (unsigned int round = 0; round < 10; round++) {
-		ck_assert_int_eq(pthread_create(&thread, NULL, keys_add, NULL), 0);
-		while (cmap_get(cmap, "race.z100", NULL, NULL, NULL) != CS_OK)
+		ck_assert_int_eq(pthread_create(&thread, nullptr, keys_add, nullptr), 0);
+		while (cmap_get(cmap, "race.z100", nullptr, nullptr, nullptr) != CS_OK)
 			(void) sched_yield();
 		race = find(ROOT, "race");
 		ck_assert_int_eq(confdb_object_destroy(confdb, race), CS_OK);
-		ck_assert_int_eq(pthread_join(thread, NULL), 0);
+		ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 		ck_assert_int_eq(cmap_iter_init(cmap, "race.a", &iteration), CS_OK);
-		while (cmap_iter_next(cmap, iteration, key, NULL, NULL) == CS_OK) {
+		while (cmap_iter_next(cmap, iteration, key, nullptr, nullptr) == CS_OK) {
 			key[5] = 'z';
-			ck_assert_int_eq(cmap_get(cmap, key, NULL, NULL, NULL), CS_OK);
+			ck_assert_int_eq(cmap_get(cmap, key, nullptr, nullptr, nullptr), CS_OK);
 		}
 		(void) confdb_object_destroy(confdb, race);	/* if there is something left */
 	}
@@ -353,7 +349,7 @@ keys_create(void *data)
 	cs_error_t error = CS_OK;
 	char key[16];
 
-	ck_assert_int_eq(confdb_initialize(&handle, NULL), CS_OK);
+	ck_assert_int_eq(confdb_initialize(&handle, nullptr), CS_OK);
 	for (unsigned int i = 0; error == CS_OK; i++) {
 		(void) snprintf(key, sizeof key, "k%u", i % 10);
 		error = confdb_key_create(handle, *(const hdb_handle_t *) data, key, strlen(key),
@@ -361,7 +357,7 @@ keys_create(void *data)
 	}
 	ck_assert_int_eq(error, CS_ERR_ACCESS);
 	ck_assert_int_eq(confdb_finalize(handle), CS_OK);
-	return NULL;
+	return nullptr;
 }
 
 START_TEST(a_new_key_does_not_bring_an_object_back)
@@ -371,11 +367,11 @@ START_TEST(a_new_key_does_not_bring_an_object_back)
 
 	for (unsigned int round = 0; round < 200; round++) {
 		ck_assert_int_eq(confdb_object_create(confdb, ROOT, "shop", 4, &object), CS_OK);
-		ck_assert_int_eq(pthread_create(&thread, NULL, keys_create, &object), 0);
-		while (cmap_get(cmap, "shop.k9", NULL, NULL, NULL) != CS_OK)
+		ck_assert_int_eq(pthread_create(&thread, nullptr, keys_create, &object), 0);
+		while (cmap_get(cmap, "shop.k9", nullptr, nullptr, nullptr) != CS_OK)
 			(void) sched_yield();
 		ck_assert_int_eq(confdb_object_destroy(confdb, object), CS_OK);
-		ck_assert_int_eq(pthread_join(thread, NULL), 0);
+		ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 		ck_assert_int_eq(confdb_object_destroy(confdb, object), CS_ERR_ACCESS);
 	}
 }
@@ -392,7 +388,7 @@ START_TEST(destroy_a_large_object)
 		    CS_OK);
 	}
 	ck_assert_int_eq(confdb_object_destroy(confdb, find(ROOT, "large")), CS_OK);
-	ck_assert_int_eq(cmap_get(cmap, "large.9", NULL, NULL, NULL), CS_ERR_NOT_EXIST);
+	ck_assert_int_eq(cmap_get(cmap, "large.9", nullptr, nullptr, nullptr), CS_ERR_NOT_EXIST);
 }
 END_TEST
 
@@ -495,7 +491,7 @@ START_TEST(handles_of_another_program)
 	ck_assert_int_eq(confdb_finalize(confdb), CS_OK);
 	child = fork();
 	if (child == 0) {
-		if (confdb_initialize(&other, NULL) != CS_OK
+		if (confdb_initialize(&other, nullptr) != CS_OK
 		    || confdb_key_get(other, cages[1], "animal", 6, name, &len) != CS_OK
 		    || strcmp(name, "cat") != 0
 		    || confdb_object_name_get(other, zoo, name, &len) != CS_OK
@@ -507,7 +503,7 @@ START_TEST(handles_of_another_program)
 	}
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
 	ck_assert_int_eq(status, 0);
-	ck_assert_int_eq(confdb_initialize(&confdb, NULL), CS_OK);
+	ck_assert_int_eq(confdb_initialize(&confdb, nullptr), CS_OK);
 }
 END_TEST
 
@@ -708,7 +704,7 @@ START_TEST(write_and_reload)
 
 	ck_assert_int_eq(confdb_write(confdb, text, sizeof text), CS_ERR_NOT_SUPPORTED);
 	ck_assert_ptr_nonnull(strstr(text, "never writes"));
-	ck_assert_int_eq(confdb_write(confdb, NULL, 0), CS_ERR_NOT_SUPPORTED);
+	ck_assert_int_eq(confdb_write(confdb, nullptr, 0), CS_ERR_NOT_SUPPORTED);
 	/* The engine cfg does not run here. */
 	ck_assert_int_eq(confdb_reload(confdb, 0, text, sizeof text), CS_ERR_LIBRARY);
 	ck_assert_str_eq(text, "CS_ERR_LIBRARY");

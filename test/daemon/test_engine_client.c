@@ -6,7 +6,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -63,26 +62,26 @@ START_TEST(calls)
 	struct toy_state state;
 	size_t len = 0;
 
-	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_STATE, NULL, 0, &state, sizeof state,
-	    &len), CS_OK);
+	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_STATE, nullptr, 0, &state,
+	    sizeof state, &len), CS_OK);
 	ck_assert_uint_eq(len, sizeof state);
 	ck_assert_uint_eq(state.opened, 1);
 	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_NOTHING, request, sizeof request - 1,
-	    NULL, 0, NULL), CS_OK);
+	    nullptr, 0, nullptr), CS_OK);
 	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_NOTHING, request, sizeof request,
-	    NULL, 0, NULL), CS_ERR_TOO_BIG);
+	    nullptr, 0, nullptr), CS_ERR_TOO_BIG);
 	/* If the buffer is too small for the reply, the call returns an error, and the connection
 	 * still works. */
-	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_STATE, NULL, 0, &state, 8, &len),
+	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_STATE, nullptr, 0, &state, 8, &len),
 	    CS_ERR_TOO_BIG);
 	ck_assert_uint_eq(len, sizeof state);
-	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_STATE, NULL, 0, &state, sizeof state,
-	    NULL), CS_OK);
-	ck_assert_int_eq(corosync_client_call(handle, 1u << 31, NULL, 0, NULL, 0, NULL),
+	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_STATE, nullptr, 0, &state,
+	    sizeof state, nullptr), CS_OK);
+	ck_assert_int_eq(corosync_client_call(handle, 1u << 31, nullptr, 0, nullptr, 0, nullptr),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_client_call(handle, 1, NULL, 1, NULL, 0, NULL),
+	ck_assert_int_eq(corosync_client_call(handle, 1, nullptr, 1, nullptr, 0, nullptr),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_client_call(handle, 1, NULL, 0, NULL, 1, NULL),
+	ck_assert_int_eq(corosync_client_call(handle, 1, nullptr, 0, nullptr, 1, nullptr),
 	    CS_ERR_INVALID_PARAM);
 }
 END_TEST
@@ -92,7 +91,7 @@ START_TEST(events)
 	struct pollfd poller = { .events = POLLIN };
 
 	ck_assert_int_eq(corosync_client_fd_get(handle, &poller.fd), CS_OK);
-	ck_assert_int_eq(corosync_client_fd_get(handle, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_client_fd_get(handle, nullptr), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(poll(&poller, 1, 0), 0);
 	ck_assert_int_eq(corosync_client_dispatch(handle, CS_DISPATCH_ALL), CS_OK);
 	ck_assert_int_eq(corosync_client_dispatch(handle, CS_DISPATCH_ONE_NONBLOCKING),
@@ -108,7 +107,8 @@ START_TEST(events)
 	ck_assert_uint_eq(heard.len, 6);
 	ck_assert_str_eq(heard.text, "hello");
 	/* A call comes after all earlier records, so all events have arrived now. */
-	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_NOTHING, NULL, 0, NULL, 0, NULL),
+	ck_assert_int_eq(corosync_client_call(handle, TOY_CALL_NOTHING, nullptr, 0, nullptr, 0,
+	    nullptr),
 	    CS_OK);
 	ck_assert_int_eq(corosync_client_dispatch(handle, CS_DISPATCH_ALL), CS_OK);
 	ck_assert_uint_eq(heard.count, 3);
@@ -127,13 +127,15 @@ START_TEST(the_end)
 	ck_assert_uint_eq(heard.count, 1);
 	ck_assert_int_eq(corosync_client_close(first), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(corosync_client_fd_get(first, &fd), CS_ERR_BAD_HANDLE);
-	ck_assert_int_eq(corosync_client_send(first, 1, NULL, 0), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(corosync_client_send(first, 1, nullptr, 0), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(corosync_client_dispatch(first, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
-	ck_assert_int_eq(corosync_client_call(first, 1, NULL, 0, NULL, 0, NULL), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(corosync_client_call(first, 1, nullptr, 0, nullptr, 0, nullptr),
+	    CS_ERR_BAD_HANDLE);
 
-	ck_assert_int_eq(corosync_client_connect(&second, "toy", NULL, NULL), CS_OK);
+	ck_assert_int_eq(corosync_client_connect(&second, "toy", nullptr, nullptr), CS_OK);
 	toy_kill(server, SIGKILL);
-	ck_assert_int_eq(corosync_client_call(second, TOY_CALL_STATE, NULL, 0, NULL, 0, NULL),
+	ck_assert_int_eq(corosync_client_call(second, TOY_CALL_STATE, nullptr, 0, nullptr, 0,
+	    nullptr),
 	    CS_ERR_LIBRARY);
 	ck_assert_int_eq(corosync_client_dispatch(second, CS_DISPATCH_BLOCKING), CS_ERR_LIBRARY);
 	ck_assert_int_eq(corosync_client_close(second), CS_OK);
@@ -157,9 +159,9 @@ START_TEST(closed_by_another_thread)
 	pthread_t thread;
 
 	ck_assert_int_eq(corosync_client_send(handle, TOY_RECORD_ECHO, "in", 3), CS_OK);
-	ck_assert_int_eq(pthread_create(&thread, NULL, close_soon, NULL), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, close_soon, nullptr), 0);
 	ck_assert_int_eq(corosync_client_dispatch(handle, CS_DISPATCH_BLOCKING), CS_OK);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 }
 END_TEST
 
@@ -167,13 +169,18 @@ START_TEST(no_connection)
 {
 	corosync_client_handle_t other;
 
-	ck_assert_int_eq(corosync_client_connect(NULL, "toy", NULL, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_client_connect(&other, NULL, NULL, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_client_connect(&other, "", NULL, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(corosync_client_connect(&other, "nobody", NULL, NULL), CS_ERR_LIBRARY);
+	ck_assert_int_eq(corosync_client_connect(nullptr, "toy", nullptr, nullptr),
+	    CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_client_connect(&other, nullptr, nullptr, nullptr),
+	    CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_client_connect(&other, "", nullptr, nullptr),
+	    CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(corosync_client_connect(&other, "nobody", nullptr, nullptr),
+	    CS_ERR_LIBRARY);
 	toy_kill(server, SIGKILL);
 	server = toy_start_again(TOY_DOOR_NOT_READY);
-	ck_assert_int_eq(corosync_client_connect(&other, "toy", NULL, NULL), CS_ERR_TRY_AGAIN);
+	ck_assert_int_eq(corosync_client_connect(&other, "toy", nullptr, nullptr),
+	    CS_ERR_TRY_AGAIN);
 }
 END_TEST
 

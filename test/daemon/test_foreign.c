@@ -7,7 +7,6 @@
  */
 #include <pthread.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,7 +48,7 @@ cpg_answer(void)
 {
 	cpg_handle_t handle;
 
-	return cpg_initialize(&handle, NULL);
+	return cpg_initialize(&handle, nullptr);
 }
 
 static cs_error_t
@@ -57,7 +56,7 @@ cfg_answer(void)
 {
 	corosync_cfg_handle_t handle;
 
-	return corosync_cfg_initialize(&handle, NULL);
+	return corosync_cfg_initialize(&handle, nullptr);
 }
 
 static bool
@@ -113,11 +112,10 @@ struct daemon {
 };
 
 static void
-daemon_log(void *host, int priority, const char *text)
+daemon_log(void *host, int, const char *text)
 {
 	struct daemon *daemon = host;
 
-	(void) priority;
 	(void) snprintf(daemon->said, sizeof daemon->said, "%s", text);
 	qb_loop_stop(daemon->loop);
 }
@@ -125,7 +123,7 @@ daemon_log(void *host, int priority, const char *text)
 static int
 helper_start(pthread_t *ret_thread, void *(*run)(void *), void *argument)
 {
-	return -pthread_create(ret_thread, NULL, run, argument);
+	return -pthread_create(ret_thread, nullptr, run, argument);
 }
 
 START_TEST(program_with_foreign_library_is_named)

@@ -37,7 +37,7 @@ state_wait(struct client *client, bool (*there)(const struct toy_state *, uint64
 		state = ask_state(client);
 		if (there(&state, arg))
 			return state;
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	} while (cs_timestamp_get() < until);
 	ck_abort_msg("the server did not reach the expected state within 5 s");
 	return state;
@@ -56,7 +56,7 @@ count_send(struct client *client, uint64_t number)
 	cs_error_t error;
 
 	while ((error = client_send(client, TOY_RECORD_COUNT, &iov, 1)) == CS_ERR_TRY_AGAIN)
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	if (error != CS_OK)
 		ck_abort_msg("client_send: %d", (int) error);
 }
@@ -92,7 +92,7 @@ START_TEST(refused_records_come_again_in_order)
 	struct toy_state state;
 
 	ask_call(client, TOY_CALL_ROOM, &room, sizeof room);
-	ask_call(client, TOY_CALL_HOLD, NULL, 0);
+	ask_call(client, TOY_CALL_HOLD, nullptr, 0);
 	for (uint64_t i = 1; i <= 200; i++) {
 		count_send(client, i);
 		count_send(other, i);
@@ -148,7 +148,7 @@ START_TEST(server_on_hold_takes_no_records)
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
 	struct client *client = ask_open(), *late;
 
-	ask_call(client, TOY_CALL_HOLD, NULL, 0);
+	ask_call(client, TOY_CALL_HOLD, nullptr, 0);
 	count_send(client, 1);
 	late = ask_open();	/* New connections are still accepted. */
 	ck_assert_uint_gt(ipc_ring_used(&client->to_daemon), 0);
@@ -250,7 +250,7 @@ START_TEST(a_hundred_thousand_each_way)
 #ifndef __SANITIZE_ADDRESS__	/* its shadow memory counts as well */
 	/* The server may need memory for its rings and its copy buffer, but for no more. */
 	/* Otherwise this may be memory of valgrind. */
-	if (getenv("CK_TIMEOUT_MULTIPLIER") == NULL)
+	if (getenv("CK_TIMEOUT_MULTIPLIER") == nullptr)
 		ck_assert_uint_lt(state.resident_kib, 24 * 1024);
 #endif
 	client = client_close(client);
@@ -302,11 +302,11 @@ START_TEST(large_records_and_too_large_ones)
 	iov.iov_len = ipc_ring_record_max(&client->to_daemon) + 1;
 	ck_assert_int_eq(client_send(client, TOY_RECORD_ECHO, &iov, 1), CS_ERR_TOO_BIG);
 	iov.iov_len = IPC_CALL_BYTES_MAX + 1;
-	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, &iov, 1, bytes, 4096, NULL),
+	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, &iov, 1, bytes, 4096, nullptr),
 	    CS_ERR_TOO_BIG);
 	ck_assert_int_eq(client_open("toy", false, &small), CS_OK);
 	iov.iov_len = IPC_CALL_BYTES_MAX;
-	ck_assert_int_eq(client_call(small, TOY_CALL_NOTHING, &iov, 1, NULL, 0, NULL), CS_OK);
+	ck_assert_int_eq(client_call(small, TOY_CALL_NOTHING, &iov, 1, nullptr, 0, nullptr), CS_OK);
 	iov.iov_len = 65536;
 	ck_assert_int_eq(client_send(small, TOY_RECORD_ECHO, &iov, 1), CS_ERR_TOO_BIG);
 	small = client_close(small);
@@ -338,7 +338,7 @@ START_TEST(full_ring_returns_try_again)
 	uint64_t number = 1;
 	struct toy_state state;
 
-	ask_call(client, TOY_CALL_HOLD, NULL, 0);
+	ask_call(client, TOY_CALL_HOLD, nullptr, 0);
 	memcpy(bytes, &number, sizeof number);
 	while (client_send(client, TOY_RECORD_COUNT, &iov, 1) == CS_OK) {
 		number++;
@@ -349,7 +349,8 @@ START_TEST(full_ring_returns_try_again)
 	ck_assert_uint_ge(client_send_fill(client), 99);
 	release_after_call(pid, &client->to_daemon);
 	iov = (struct iovec) { .iov_base = large, .iov_len = IPC_CALL_BYTES_MAX };
-	ck_assert_int_eq(client_call(client, TOY_CALL_NOTHING, &iov, 1, NULL, 0, NULL), CS_OK);
+	ck_assert_int_eq(client_call(client, TOY_CALL_NOTHING, &iov, 1, nullptr, 0, nullptr),
+	    CS_OK);
 	state = ask_state(client);
 	ck_assert_uint_eq(state.connection_records, number - 1);
 	ck_assert_uint_eq(client_send_fill(client), 0);
@@ -369,7 +370,7 @@ START_TEST(select_and_one_at_a_time)
 	struct prng prng = { .state = 9 };
 	struct client_record record;
 	uint64_t sent = 0, taken = 0, stray = 0;
-	uint8_t bytes[64] = { 0 };
+	uint8_t bytes[64] = {};
 	struct iovec iov = { .iov_base = bytes, .iov_len = sizeof bytes };
 	int fd;
 
@@ -385,7 +386,7 @@ START_TEST(select_and_one_at_a_time)
 			continue;
 		FD_ZERO(&set);
 		FD_SET(fd, &set);
-		if (select(fd + 1, &set, NULL, NULL, &timeout) != 1)
+		if (select(fd + 1, &set, nullptr, nullptr, &timeout) != 1)
 			ck_abort_msg("select() reports no event: sent %" PRIu64 ", taken %" PRIu64,
 			    sent, taken);
 		if (client_next(client, 0, &record) == CS_OK) {
@@ -418,10 +419,10 @@ recv(int fd, void *data, size_t len, int flags)
 	struct iovec iov = { .iov_base = &late_client, .iov_len = sizeof late_client };
 	struct msghdr message = { .msg_iov = &iov, .msg_iovlen = 1 };
 
-	late_client = NULL;
-	if (client != NULL) {
+	late_client = nullptr;
+	if (client != nullptr) {
 		(void) client_send(client, TOY_RECORD_ECHO, &iov, 1);
-		(void) client_call(client, TOY_CALL_NOTHING, NULL, 0, NULL, 0, NULL);
+		(void) client_call(client, TOY_CALL_NOTHING, nullptr, 0, nullptr, 0, nullptr);
 	}
 	iov = (struct iovec) { .iov_base = data, .iov_len = len };
 	return recvmsg(fd, &message, flags);
@@ -474,7 +475,7 @@ START_TEST(callback_of_last_event_finds_descriptor_quiet)
 			client_done(client);
 		}
 		ck_assert_int_eq(client_next(client, 3000, &record), CS_OK);
-		ask_call(client, TOY_CALL_NOTHING, NULL, 0);
+		ask_call(client, TOY_CALL_NOTHING, nullptr, 0);
 		ck_assert_int_eq(poll(&poller, 1, 0), 0);
 		if (round % 2 == 0) {
 			ask_call(client, TOY_CALL_BURST, &one, sizeof one);
@@ -563,8 +564,8 @@ START_TEST(interrupt_wakes_a_waiting_thread)
 	pthread_t thread;
 	void *result;
 
-	ck_assert_int_eq(pthread_create(&thread, NULL, wait_for_event, client), 0);
-	(void) poll(NULL, 0, 20);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, wait_for_event, client), 0);
+	(void) poll(nullptr, 0, 20);
 	client_interrupt(client);
 	ck_assert_int_eq(pthread_join(thread, &result), 0);
 	ck_assert_int_eq(*(cs_error_t *) result, CS_ERR_LIBRARY);
@@ -577,9 +578,9 @@ static void *
 call_many(void *data)
 {
 	for (int i = 0; i < 2000; i++)
-		if (client_call(data, TOY_CALL_NOTHING, NULL, 0, NULL, 0, NULL) != CS_OK)
+		if (client_call(data, TOY_CALL_NOTHING, nullptr, 0, nullptr, 0, nullptr) != CS_OK)
 			return data;
-	return NULL;
+	return nullptr;
 }
 
 /* Two threads make calls while the main thread sends records and takes events. */
@@ -595,7 +596,7 @@ START_TEST(threads_share_a_connection)
 	void *failed;
 
 	for (size_t i = 0; i < 2; i++)
-		ck_assert_int_eq(pthread_create(&threads[i], NULL, call_many, client), 0);
+		ck_assert_int_eq(pthread_create(&threads[i], nullptr, call_many, client), 0);
 	while (number < 20000 || taken < number) {
 		if (number < 20000 && client_send(client, TOY_RECORD_ECHO, &iov, 1) == CS_OK)
 			number++;
@@ -629,14 +630,15 @@ fork_child(struct client *client)
 	struct client *own;
 	int fd;
 
-	if (client_call(client, TOY_CALL_STATE, NULL, 0, NULL, 0, NULL) != CS_ERR_BAD_HANDLE
-	    || client_send(client, TOY_RECORD_COUNT, NULL, 0) != CS_ERR_BAD_HANDLE
+	if (client_call(client, TOY_CALL_STATE, nullptr, 0, nullptr, 0,
+	    nullptr) != CS_ERR_BAD_HANDLE
+	    || client_send(client, TOY_RECORD_COUNT, nullptr, 0) != CS_ERR_BAD_HANDLE
 	    || client_next(client, 0, &record) != CS_ERR_BAD_HANDLE
 	    || client_fd(client, &fd) != CS_ERR_BAD_HANDLE)
 		return 1;
 	client = client_close(client);
 	if (client_open("toy", true, &own) != CS_OK
-	    || client_call(own, TOY_CALL_NOTHING, NULL, 0, NULL, 0, NULL) != CS_OK)
+	    || client_call(own, TOY_CALL_NOTHING, nullptr, 0, nullptr, 0, nullptr) != CS_OK)
 		return 2;
 	own = client_close(own);
 	return 0;
@@ -678,7 +680,7 @@ START_TEST(a_child_does_not_keep_the_connection_open)
 			_exit(1);
 		child = fork();
 		if (child == 0) {
-			(void) poll(NULL, 0, 20000);
+			(void) poll(nullptr, 0, 20000);
 			_exit(0);
 		}
 		(void) write(note[1], &child, sizeof child);
@@ -688,7 +690,7 @@ START_TEST(a_child_does_not_keep_the_connection_open)
 	ck_assert_int_eq(read(note[0], &child, sizeof child), sizeof child);
 	(void) state_wait(watcher, active_is, 2);
 	ck_assert_int_eq(kill(parent, SIGKILL), 0);
-	ck_assert_int_eq(waitpid(parent, NULL, 0), parent);
+	ck_assert_int_eq(waitpid(parent, nullptr, 0), parent);
 	(void) state_wait(watcher, active_is, 1);
 	ck_assert_int_eq(kill(child, SIGKILL), 0);
 	watcher = client_close(watcher);
@@ -701,9 +703,8 @@ END_TEST
 static unsigned int destroyed;
 
 static void
-count_destroyed(void *object)
+count_destroyed(void *)
 {
-	(void) object;
 	destroyed++;
 }
 

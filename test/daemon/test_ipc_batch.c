@@ -24,12 +24,8 @@ static int client_fd[2];
 static const void *record_at;
 
 static int
-on_record(void *host, struct ipc_conn *from, uint32_t function, const void *data, size_t len)
+on_record(void *, struct ipc_conn *, uint32_t, const void *data, size_t)
 {
-	(void) host;
-	(void) from;
-	(void) function;
-	(void) len;
 	record_at = data;
 	return 0;
 }
@@ -47,8 +43,8 @@ setup(void)
 		    hello.to_client_bytes));
 
 		ck_assert_int_eq(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
-		ipc_server_init(&server[i], NULL, &(struct ipc_config) { .name = "batch" },
-		    &(struct ipc_handlers) { .record = on_record }, NULL);
+		ipc_server_init(&server[i], nullptr, &(struct ipc_config) { .name = "batch" },
+		    &(struct ipc_handlers) { .record = on_record }, nullptr);
 		server[i].shared = &shared;
 		server[i].ticks = true;
 		ipc_conn_init(&conn[i], &server[i], fds[0], &(struct ucred) { .pid = 1 });
@@ -133,7 +129,7 @@ START_TEST(events_come_before_a_later_reply)
 	ipc_batch_begin(&shared);
 	events_send(0, 2);
 	conn[0].call_pending = true;
-	ipc_reply(&conn[0], NULL, 0);
+	ipc_reply(&conn[0], nullptr, 0);
 	client_sees(0, 2, 1);
 }
 END_TEST
@@ -261,7 +257,7 @@ main(void)
 	int failed;
 
 	tcase_set_timeout(tc, 60);
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, nullptr);
 	tcase_add_test(tc, batch_is_seen_at_its_end);
 	tcase_add_test(tc, long_batch_is_seen_in_parts);
 	tcase_add_test(tc, events_of_two_servers_keep_their_order);

@@ -363,7 +363,7 @@ lingering_socket(int *ret_other)
 	ck_assert_int_eq(getsockname(door, (struct sockaddr *) &at, &len), 0);
 	fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	ck_assert_int_eq(connect(fd, (struct sockaddr *) &at, len), 0);
-	*ret_other = accept4(door, NULL, NULL, SOCK_CLOEXEC);
+	*ret_other = accept4(door, nullptr, nullptr, SOCK_CLOEXEC);
 	ck_assert_int_ge(*ret_other, 0);
 	(void) close(door);
 	ck_assert_int_eq(setsockopt(fd, SOL_SOCKET, SO_LINGER, &linger, sizeof linger), 0);
@@ -379,7 +379,7 @@ fds_give(int fd, const void *data, size_t data_len, int *fds, size_t count)
 	union {
 		struct cmsghdr align;
 		char bytes[CMSG_SPACE(8 * sizeof(int))];
-	} control = { .bytes = { 0 } };
+	} control = { .bytes = {} };
 	union {
 		const void *data;
 		void *base;
@@ -502,7 +502,7 @@ child_work(int round)
 		while (client_send(client, TOY_RECORD_COUNT, &iov, 1) == CS_ERR_TRY_AGAIN)
 			;
 		if (number % 100 == 0)
-			(void) client_call(client, TOY_CALL_BURST, &call, 1, NULL, 0, NULL);
+			(void) client_call(client, TOY_CALL_BURST, &call, 1, nullptr, 0, nullptr);
 		while (client_next(client, 0, &record) == CS_OK)
 			client_done(client);
 	}
@@ -516,7 +516,7 @@ has_shm_files(pid_t pid)
 	glob_t found;
 
 	(void) snprintf(pattern, sizeof pattern, "/dev/shm/{*unit%d*,qb-%d-*}", getpid(), pid);
-	return glob(pattern, GLOB_BRACE, NULL, &found) == 0;
+	return glob(pattern, GLOB_BRACE, nullptr, &found) == 0;
 }
 
 /* Kills clients at 80 random moments.  No descriptors, memory or files may remain. */
@@ -537,14 +537,14 @@ START_TEST(killed_clients_leave_nothing)
 		if (child == 0)
 			child_work(round);
 		while (round >= 40 && ask_state(client).total_records < records + 50)
-			(void) poll(NULL, 0, 1);
-		(void) nanosleep(&wait, NULL);
+			(void) poll(nullptr, 0, 1);
+		(void) nanosleep(&wait, nullptr);
 		ck_assert_int_eq(kill(child, SIGKILL), 0);
-		ck_assert_int_eq(waitpid(child, NULL, 0), child);
+		ck_assert_int_eq(waitpid(child, nullptr, 0), child);
 	}
 	after = ask_active_wait(client, 1);
 	for (int i = 0; i < 100 && after.fds != before.fds; i++) {	/* closed with a delay */
-		(void) poll(NULL, 0, 20);
+		(void) poll(nullptr, 0, 20);
 		after = ask_state(client);
 	}
 	ck_assert_uint_eq(after.fds, before.fds);
@@ -574,8 +574,8 @@ START_TEST(refusals_return_their_errors)
 	toy_kill(pid, SIGTERM);
 	pid = toy_start_again(TOY_DOOR_OPEN);
 	ck_assert_int_eq(client_open("toy", true, &client), CS_OK);
-	ask_call(client, TOY_CALL_CLOSE, NULL, 0);
-	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, NULL, 0, NULL, 0, NULL),
+	ask_call(client, TOY_CALL_CLOSE, nullptr, 0);
+	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, nullptr, 0, nullptr, 0, nullptr),
 	    CS_ERR_LIBRARY);
 	client = client_close(client);
 	toy_kill(pid, SIGTERM);
@@ -590,14 +590,14 @@ START_TEST(lack_of_descriptors_is_reported)
 	cs_error_t error = CS_OK;
 
 	(void) ask_state_settled(client, pid);
-	ask_call(client, TOY_CALL_LIMIT_FDS, NULL, 0);
+	ask_call(client, TOY_CALL_LIMIT_FDS, nullptr, 0);
 	while (count < 10 && (error = client_open("toy", true, &other[count])) == CS_OK)
 		count++;
 	ck_assert_int_eq(error, CS_ERR_NO_RESOURCES);
 	ck_assert_uint_lt(count, 10);
 	for (int i = 0; i < 3; i++)
 		ck_assert_int_eq(client_open("toy", true, &other[count]), CS_ERR_NO_RESOURCES);
-	ask_call(client, TOY_CALL_NOTHING, NULL, 0);	/* the server still works */
+	ask_call(client, TOY_CALL_NOTHING, nullptr, 0);	/* the server still works */
 	while (count > 0)
 		(void) client_close(other[--count]);
 	client = client_close(client);
@@ -610,7 +610,7 @@ kill_later(pid_t pid, int delay_ms)
 {
 	if (fork() != 0)
 		return;
-	(void) poll(NULL, 0, delay_ms);
+	(void) poll(nullptr, 0, delay_ms);
 	(void) kill(pid, SIGKILL);
 	_exit(0);
 }
@@ -629,7 +629,7 @@ START_TEST(daemon_death_is_reported_at_once)
 	kill_later(pid, 100);
 	start = cs_timestamp_get();
 	if (_i == 0)
-		error = client_call(client, TOY_CALL_SILENCE, NULL, 0, NULL, 0, NULL);
+		error = client_call(client, TOY_CALL_SILENCE, nullptr, 0, nullptr, 0, nullptr);
 	else if (_i == 1)
 		error = client_next(client, -1, &record);
 	else
@@ -641,10 +641,10 @@ START_TEST(daemon_death_is_reported_at_once)
 	ck_assert_uint_lt(cs_timestamp_get() - start, 5000 * MS_NS);
 	ck_assert_int_eq(client_send(client, TOY_RECORD_COUNT, &iov, 1), CS_ERR_LIBRARY);
 	ck_assert_int_eq(client_next(client, 0, &record), CS_ERR_LIBRARY);
-	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, NULL, 0, NULL, 0, NULL),
+	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, nullptr, 0, nullptr, 0, nullptr),
 	    CS_ERR_LIBRARY);
 	client = client_close(client);
-	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
+	ck_assert_int_eq(waitpid(pid, nullptr, 0), pid);
 	ck_assert_int_eq(client_open("toy", true, &client), CS_ERR_LIBRARY);
 	pid = toy_start_again(TOY_DOOR_OPEN);
 	client = ask_open();
@@ -698,7 +698,7 @@ squatter_start(const char *name, uid_t user)
 		    || bind(fd, (const struct sockaddr *) &address, len) < 0 || listen(fd, 4) < 0
 		    || write(ready[1], &byte, 1) != 1)
 			_exit(2);
-		fd = accept(fd, NULL, NULL);
+		fd = accept(fd, nullptr, nullptr);
 		_exit(recv(fd, &byte, 1, 0) == 1);
 	}
 	ck_assert_int_eq(read(ready[0], &byte, 1), 1);
@@ -751,7 +751,7 @@ START_TEST(foreign_daemon_gets_no_memory)
 	} else {
 		test_skip("foreign_daemon_gets_no_memory", "User namespaces are not permitted.");
 		(void) kill(squatter, SIGKILL);
-		(void) waitpid(squatter, NULL, 0);
+		(void) waitpid(squatter, nullptr, 0);
 	}
 }
 END_TEST

@@ -163,12 +163,12 @@ hand_accept(void *argument)
 	int memory_fd;
 	char ask;
 
-	hand->fd = accept4(hand->listen_fd, NULL, NULL, SOCK_CLOEXEC);
+	hand->fd = accept4(hand->listen_fd, nullptr, nullptr, SOCK_CLOEXEC);
 	if (recvmsg(hand->fd, &message, MSG_CMSG_CLOEXEC) != sizeof hello
 	    || recv(hand->fd, &ask, 1, 0) != 1)		/* IPC_ASK_MEMORY */
-		return NULL;
+		return nullptr;
 	memcpy(&memory_fd, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof memory_fd);
-	hand->map = mmap(NULL, ipc_map_bytes(hello.to_daemon_bytes, hello.to_client_bytes),
+	hand->map = mmap(nullptr, ipc_map_bytes(hello.to_daemon_bytes, hello.to_client_bytes),
 	    PROT_READ | PROT_WRITE, MAP_SHARED, memory_fd, 0);
 	(void) close(memory_fd);
 	hand->page = (struct ipc_page *) (void *) hand->map;
@@ -189,7 +189,7 @@ hand_open(struct hand *hand)
 	void *done;
 
 	hand_listen(hand);
-	ck_assert_int_eq(pthread_create(&thread, NULL, hand_accept, hand), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, hand_accept, hand), 0);
 	ck_assert_int_eq(client_open("toy", true, &client), CS_OK);
 	ck_assert_int_eq(pthread_join(thread, &done), 0);
 	ck_assert_ptr_eq(done, hand);
@@ -337,7 +337,8 @@ START_TEST(polling_daemon_is_woken_for_a_call)
 	struct client *client = hand_open_polled(&hand);
 
 	hand.page->reply_sequence = 1;		/* the reply is there before the call */
-	ck_assert_int_eq(client_call(client, TOY_CALL_NOTHING, NULL, 0, NULL, 0, NULL), CS_OK);
+	ck_assert_int_eq(client_call(client, TOY_CALL_NOTHING, nullptr, 0, nullptr, 0, nullptr),
+	    CS_OK);
 	ck_assert_int_eq(hand_bells(&hand), 1);
 	hand_close(&hand, client);
 }
@@ -364,10 +365,8 @@ END_TEST
 /* --- CS_DISPATCH_ONE, which all libraries share --- */
 
 static cs_error_t
-event_count(void *count, uint64_t handle, const struct client_record *record)
+event_count(void *count, uint64_t, const struct client_record *)
 {
-	(void) handle;
-	(void) record;
 	++*(int *) count;
 	return CS_OK;
 }
@@ -375,9 +374,9 @@ event_count(void *count, uint64_t handle, const struct client_record *record)
 static void *
 hand_event_later(void *hand)
 {
-	(void) poll(NULL, 0, 100);
+	(void) poll(nullptr, 0, 100);
 	hand_event(hand);
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the number of callbacks. */
@@ -430,9 +429,9 @@ START_TEST(other_callers_wait_for_a_callback)
 		ck_assert_int_eq(client_fd(client, &fd), CS_OK);
 	else
 		hand_bell_late(&hand);
-	ck_assert_int_eq(pthread_create(&thread, NULL, hand_event_later, &hand), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, hand_event_later, &hand), 0);
 	ck_assert_int_eq(dispatch_one(client), 1);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	hand_close(&hand, client);
 }
 END_TEST

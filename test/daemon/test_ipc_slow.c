@@ -71,7 +71,7 @@ START_TEST(very_slow_client_is_cut_at_once)
 
 	/* The client is disconnected during the call, so it gets no reply. */
 	iov = (struct iovec) { .iov_base = &burst, .iov_len = sizeof burst };
-	ck_assert_int_eq(client_call(slow, TOY_CALL_BURST, &iov, 1, NULL, 0, NULL),
+	ck_assert_int_eq(client_call(slow, TOY_CALL_BURST, &iov, 1, nullptr, 0, nullptr),
 	    CS_ERR_LIBRARY);
 	ck_assert_uint_eq(ask_active_wait(other, 1).slow_cut, 1);
 	while ((error = client_next(slow, 1000, &record)) == CS_OK)
@@ -343,18 +343,13 @@ END_TEST
 #define STOPPED_EVENTS	1500u
 
 static void
-nothing_congested(void *host, bool on)
+nothing_congested(void *, bool)
 {
-	(void) host;
-	(void) on;
 }
 
 static void
-nothing_logged(void *host, int priority, const char *text)
+nothing_logged(void *, int, const char *)
 {
-	(void) host;
-	(void) priority;
-	(void) text;
 }
 
 /* Its main loop never runs, so the test says when a check is due. */
@@ -366,7 +361,7 @@ server_open(struct ipc_server *server, struct ipc_shared *shared, qb_loop_t *loo
 	const struct ipc_config config = { .name = "slow", .backlog_bytes_max = limit,
 	    .grace_ns = TOY_GRACE_NS };
 
-	ipc_server_init(server, loop, &config, &handlers, NULL);
+	ipc_server_init(server, loop, &config, &handlers, nullptr);
 	server->shared = shared;
 	TAILQ_INSERT_TAIL(&shared->servers, server, link);
 }
@@ -395,7 +390,7 @@ worked_ns(void)
 static void
 stopped_fill(struct ipc_conn *conns)
 {
-	uint64_t event[300] = { 0 };
+	uint64_t event[300] = {};
 	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
 
 	for (; event[0] < STOPPED_EVENTS; event[0]++)
@@ -420,16 +415,16 @@ stopped_walk(const struct ipc_conn *conns)
  * fewer events wait for them. */
 START_TEST(local_clients_give_way)
 {
-	struct ipc_shared shared = { .closer = NULL };
+	struct ipc_shared shared = { .closer = nullptr };
 	struct ipc_server servers[2];
 	struct ipc_conn conns[2] = { { .fd = -1 }, { .fd = -1 } };
 	struct ipc_page *page = calloc(1, sizeof *page);
-	uint8_t bytes[4088] = { 0 };	/* a page, with its head */
+	uint8_t bytes[4088] = {};	/* a page, with its head */
 	struct iovec iov = { .iov_base = bytes, .iov_len = sizeof bytes };
 
 	TAILQ_INIT(&shared.servers);
 	for (size_t i = 0; i < 2; i++) {
-		server_open(&servers[i], &shared, NULL, 64 * 1024);
+		server_open(&servers[i], &shared, nullptr, 64 * 1024);
 		servers[i].config.gives_way = i == 0;
 		stopped_open(&servers[i], &conns[i], page);
 	}
@@ -464,9 +459,9 @@ START_TEST(many_clients_are_cut_quickly)
 	struct ipc_conn *conns = calloc(STOPPED, sizeof *conns);
 	struct ipc_page *page = calloc(1, sizeof *page);
 	uint64_t start, walk_ns, cut_ns;
-	uint8_t event[4096] = { 0 };
+	uint8_t event[4096] = {};
 	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
-	struct ipc_shared shared = { .closer = NULL };
+	struct ipc_shared shared = { .closer = nullptr };
 
 	ck_assert_ptr_nonnull(server);
 	ck_assert_ptr_nonnull(conns);
@@ -622,7 +617,7 @@ END_TEST
  * client that it is not for. */
 START_TEST(small_events_are_packed)
 {
-	uint64_t event[3] = { 0 };
+	uint64_t event[3] = {};
 	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
 
 	pair_open();

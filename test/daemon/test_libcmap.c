@@ -78,8 +78,8 @@ START_TEST(get_checks_the_room)
 	ck_assert_int_eq(cmap_set(cmap, "a.b", "abc", 3, CMAP_VALUETYPE_BINARY), CS_OK);
 	ck_assert_int_eq(cmap_get(cmap, "a.b", bytes, &len, &type), CS_ERR_INVALID_PARAM);
 	ck_assert_uint_eq(len, 2);
-	ck_assert_int_eq(cmap_get(cmap, "a.b", bytes, NULL, &type), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cmap_get(cmap, "a.b", NULL, &len, &type), CS_OK);
+	ck_assert_int_eq(cmap_get(cmap, "a.b", bytes, nullptr, &type), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_get(cmap, "a.b", nullptr, &len, &type), CS_OK);
 	ck_assert_uint_eq(len, 3);
 	ck_assert_int_eq((int) type, CMAP_VALUETYPE_BINARY);
 	len = 0;
@@ -87,12 +87,12 @@ START_TEST(get_checks_the_room)
 	ck_assert_uint_eq(len, 3);
 	ck_assert_mem_eq(bytes, "", 1);
 	len = sizeof bytes;
-	ck_assert_int_eq(cmap_get(cmap, "a.b", bytes, &len, NULL), CS_OK);
+	ck_assert_int_eq(cmap_get(cmap, "a.b", bytes, &len, nullptr), CS_OK);
 	ck_assert_uint_eq(len, 3);
 	ck_assert_mem_eq(bytes, "abc", 4);
-	ck_assert_int_eq(cmap_get(cmap, "a.b", NULL, NULL, NULL), CS_OK);
-	ck_assert_int_eq(cmap_get(cmap, "a.c", NULL, NULL, NULL), CS_ERR_NOT_EXIST);
-	ck_assert_int_eq(cmap_get(cmap, NULL, NULL, NULL, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_get(cmap, "a.b", nullptr, nullptr, nullptr), CS_OK);
+	ck_assert_int_eq(cmap_get(cmap, "a.c", nullptr, nullptr, nullptr), CS_ERR_NOT_EXIST);
+	ck_assert_int_eq(cmap_get(cmap, nullptr, nullptr, nullptr, nullptr), CS_ERR_INVALID_PARAM);
 }
 END_TEST
 
@@ -104,7 +104,7 @@ START_TEST(large_values)
 	size_t len = size;
 
 	ck_assert_ptr_nonnull(bytes);
-	ck_assert_int_eq(cmap_get(cmap, "engine.large", bytes, &len, NULL), CS_OK);
+	ck_assert_int_eq(cmap_get(cmap, "engine.large", bytes, &len, nullptr), CS_OK);
 	ck_assert_uint_eq(len, LARGE_BYTES);
 	for (size_t i = 0; i < len; i++)
 		ck_assert_uint_eq(bytes[i], i % 7 == 0 ? 7 : 0);
@@ -112,7 +112,8 @@ START_TEST(large_values)
 	ck_assert_int_eq(cmap_set(cmap, "a.large", bytes, 16385, CMAP_VALUETYPE_BINARY),
 	    CS_ERR_INVALID_PARAM);
 	len = LARGE_BYTES - 1;
-	ck_assert_int_eq(cmap_get(cmap, "engine.large", bytes, &len, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_get(cmap, "engine.large", bytes, &len, nullptr),
+	    CS_ERR_INVALID_PARAM);
 	free(bytes);
 }
 END_TEST
@@ -139,12 +140,13 @@ START_TEST(wrong_values)
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		ck_assert_msg(cmap_set(cmap, "a.b", cases[i].value, cases[i].len,
 		    (cmap_value_types_t) cases[i].type) == cases[i].error, "case %zu", i);
-	ck_assert_int_eq(cmap_get(cmap, "a.b", NULL, &len, NULL), CS_OK);
+	ck_assert_int_eq(cmap_get(cmap, "a.b", nullptr, &len, nullptr), CS_OK);
 	ck_assert_uint_eq(len, 3);	/* including the added zero byte */
-	ck_assert_int_eq(cmap_set(cmap, "a.b", NULL, 4, CMAP_VALUETYPE_UINT32),
+	ck_assert_int_eq(cmap_set(cmap, "a.b", nullptr, 4, CMAP_VALUETYPE_UINT32),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cmap_set(cmap, NULL, "a", 1, CMAP_VALUETYPE_UINT8), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cmap_set_string(cmap, "a.b", NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_set(cmap, nullptr, "a", 1, CMAP_VALUETYPE_UINT8),
+	    CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_set_string(cmap, "a.b", nullptr), CS_ERR_INVALID_PARAM);
 }
 END_TEST
 
@@ -159,13 +161,13 @@ START_TEST(wrong_names)
 	name[255] = 'n';
 	name[256] = '\0';
 	ck_assert_int_eq(cmap_set_uint8(cmap, name, 1), CS_ERR_NAME_TOO_LONG);
-	ck_assert_int_eq(cmap_get(cmap, name, NULL, NULL, NULL), CS_ERR_NAME_TOO_LONG);
+	ck_assert_int_eq(cmap_get(cmap, name, nullptr, nullptr, nullptr), CS_ERR_NAME_TOO_LONG);
 	ck_assert_int_eq(cmap_delete(cmap, name), CS_ERR_NAME_TOO_LONG);
 	ck_assert_int_eq(cmap_inc(cmap, name), CS_ERR_NAME_TOO_LONG);
 	ck_assert_int_eq(cmap_set_uint8(cmap, "ab", 1), CS_ERR_NAME_TOO_LONG);
 	ck_assert_int_eq(cmap_set_uint8(cmap, "a b", 1), CS_ERR_NAME_TOO_LONG);
-	ck_assert_int_eq(cmap_get(cmap, "ab", NULL, NULL, NULL), CS_ERR_NOT_EXIST);
-	ck_assert_int_eq(cmap_get(cmap, "a b", NULL, NULL, NULL), CS_ERR_NOT_EXIST);
+	ck_assert_int_eq(cmap_get(cmap, "ab", nullptr, nullptr, nullptr), CS_ERR_NOT_EXIST);
+	ck_assert_int_eq(cmap_get(cmap, "a b", nullptr, nullptr, nullptr), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(cmap_delete(cmap, "a b"), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(cmap_dec(cmap, "a b"), CS_ERR_NOT_EXIST);
 }
@@ -192,7 +194,7 @@ END_TEST
 
 START_TEST(read_only_keys_and_a_full_store)
 {
-	uint8_t bytes[16384] = { 0 };
+	uint8_t bytes[16384] = {};
 	char name[32];
 	cs_error_t error = CS_OK;
 	int count = 0;
@@ -220,35 +222,37 @@ keys_expect(cmap_handle_t handle, const char *prefix, const char *const *wanted)
 	cmap_iter_handle_t iteration;
 
 	ck_assert_int_eq(cmap_iter_init(handle, prefix, &iteration), CS_OK);
-	for (; *wanted != NULL; wanted++) {
-		ck_assert_int_eq(cmap_iter_next(handle, iteration, key, NULL, NULL), CS_OK);
+	for (; *wanted != nullptr; wanted++) {
+		ck_assert_int_eq(cmap_iter_next(handle, iteration, key, nullptr, nullptr), CS_OK);
 		ck_assert_str_eq(key, *wanted);
 	}
-	ck_assert_int_eq(cmap_iter_next(handle, iteration, key, NULL, NULL), CS_ERR_NO_SECTIONS);
+	ck_assert_int_eq(cmap_iter_next(handle, iteration, key, nullptr, nullptr),
+	    CS_ERR_NO_SECTIONS);
 	ck_assert_int_eq(cmap_iter_finalize(handle, iteration), CS_OK);
-	ck_assert_int_eq(cmap_iter_next(handle, iteration, key, NULL, NULL), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(cmap_iter_next(handle, iteration, key, nullptr, nullptr),
+	    CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(cmap_iter_finalize(handle, iteration), CS_ERR_BAD_HANDLE);
 }
 
 START_TEST(iteration_in_the_order_of_bytes)
 {
 	static const char *const keys[] = { "ord.a", "ord.a-", "ord.a.10", "ord.a.9", "ord.a/1",
-		"ord.a:", "ord.a_", "ord.ab", NULL };
-	static const char *const tens[] = { "ord.a.10", NULL };
-	static const char *const statistics[] = { "stats.test.calls", "stats.test.fixed", NULL };
-	static const char *const none[] = { NULL };
+		"ord.a:", "ord.a_", "ord.ab", nullptr };
+	static const char *const tens[] = { "ord.a.10", nullptr };
+	static const char *const statistics[] = { "stats.test.calls", "stats.test.fixed", nullptr };
+	static const char *const none[] = { nullptr };
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_value_types_t type = 0;
 	cmap_iter_handle_t iteration;
 	size_t len = 0;
 
-	for (size_t i = 0; keys[i] != NULL; i++)
+	for (size_t i = 0; keys[i] != nullptr; i++)
 		ck_assert_int_eq(cmap_set_uint16(cmap, keys[i], 1), CS_OK);
 	keys_expect(cmap, "ord.", keys);
 	keys_expect(cmap, "ord.a.1", tens);
 	keys_expect(cmap, "stats.", none);
 	keys_expect(cmap, "a b", none);
-	keys_expect(stats, NULL, statistics);
+	keys_expect(stats, nullptr, statistics);
 	keys_expect(stats, "st", statistics);
 	keys_expect(stats, "ord.", none);
 	ck_assert_int_eq(cmap_iter_init(cmap, "ord.", &iteration), CS_OK);
@@ -256,7 +260,8 @@ START_TEST(iteration_in_the_order_of_bytes)
 	ck_assert_uint_eq(len, 2);
 	ck_assert_int_eq((int) type, CMAP_VALUETYPE_UINT16);
 	ck_assert_int_eq(cmap_iter_next(stats, iteration, key, &len, &type), CS_ERR_BAD_HANDLE);
-	ck_assert_int_eq(cmap_iter_next(cmap, iteration, NULL, &len, &type), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_iter_next(cmap, iteration, nullptr, &len, &type),
+	    CS_ERR_INVALID_PARAM);
 }
 END_TEST
 
@@ -275,7 +280,7 @@ START_TEST(iteration_over_changing_keys)
 		ck_assert_int_eq(cmap_set_uint8(cmap, wanted, 0), CS_OK);
 	}
 	ck_assert_int_eq(cmap_iter_init(cmap, "many.", &iteration), CS_OK);
-	while (cmap_iter_next(cmap, iteration, key, NULL, NULL) == CS_OK) {
+	while (cmap_iter_next(cmap, iteration, key, nullptr, nullptr) == CS_OK) {
 		(void) snprintf(wanted, sizeof wanted, "many.%04d", count);
 		ck_assert_str_eq(key, wanted);
 		if (count % 100 == 0) {	/* this key and the next one */
@@ -444,9 +449,9 @@ START_TEST(every_flag)
 	}
 	ck_assert_int_eq(cmap_track_add(cmap, "p.", 16, on_change, &seen, &track),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cmap_track_add(cmap, "p.", 15, NULL, &seen, &track),
+	ck_assert_int_eq(cmap_track_add(cmap, "p.", 15, nullptr, &seen, &track),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cmap_track_add(cmap, "p.", 15, on_change, &seen, NULL),
+	ck_assert_int_eq(cmap_track_add(cmap, "p.", 15, on_change, &seen, nullptr),
 	    CS_ERR_INVALID_PARAM);
 }
 END_TEST
@@ -460,8 +465,10 @@ START_TEST(statistics_map)
 	ck_assert_int_eq(cmap_get_uint64(stats, "stats.test.calls", &calls), CS_OK);
 	ck_assert_int_eq(cmap_get_uint64(stats, "stats.test.calls", &more), CS_OK);
 	ck_assert_uint_gt(more, calls);
-	ck_assert_int_eq(cmap_get(cmap, "stats.test.calls", NULL, NULL, NULL), CS_ERR_NOT_EXIST);
-	ck_assert_int_eq(cmap_get(stats, "totem.version", NULL, NULL, NULL), CS_ERR_NOT_EXIST);
+	ck_assert_int_eq(cmap_get(cmap, "stats.test.calls", nullptr, nullptr, nullptr),
+	    CS_ERR_NOT_EXIST);
+	ck_assert_int_eq(cmap_get(stats, "totem.version", nullptr, nullptr, nullptr),
+	    CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(cmap_set_uint8(stats, "stats.test.calls", 1), CS_ERR_ACCESS);
 	ck_assert_int_eq(cmap_set_uint8(stats, "stats.new", 1), CS_ERR_ACCESS);
 	ck_assert_int_eq(cmap_set_uint8(stats, "foo.foo", 1), CS_ERR_ACCESS);
@@ -484,13 +491,9 @@ START_TEST(statistics_map)
 END_TEST
 
 static void
-finalize_inside(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *key,
-    struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *user_data)
+finalize_inside(cmap_handle_t handle, cmap_track_handle_t, int32_t, const char *key,
+    struct cmap_notify_value new_value, struct cmap_notify_value, void *)
 {
-	(void) track;
-	(void) event;
-	(void) old_value;
-	(void) user_data;
 	ck_assert_int_eq(cmap_finalize(handle), CS_OK);
 	ck_assert_str_eq(key, "f.f");	/* the returned pointer is still valid */
 	ck_assert_uint_eq(number(&new_value), 1);
@@ -503,20 +506,21 @@ START_TEST(wrong_handles)
 {
 	cmap_track_handle_t track;
 	cmap_handle_t other;
-	const void *context = NULL;
+	const void *context = nullptr;
 	int fd, status;
 
-	ck_assert_int_eq(cmap_initialize(NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_initialize(nullptr), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cmap_initialize_map(&other, (cmap_map_t) 2), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(cmap_finalize(0), CS_ERR_BAD_HANDLE);
-	ck_assert_int_eq(cmap_get(cmap + 1, "totem.version", NULL, NULL, NULL), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(cmap_get(cmap + 1, "totem.version", nullptr, nullptr, nullptr),
+	    CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(cmap_dispatch(cmap, (cs_dispatch_flags_t) 0), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cmap_fd_get(cmap, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cmap_fd_get(cmap, nullptr), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cmap_context_set(cmap, &other), CS_OK);
 	ck_assert_int_eq(cmap_context_get(cmap, &context), CS_OK);
 	ck_assert_ptr_eq(context, &other);
 	ck_assert_int_eq(cmap_initialize(&other), CS_OK);
-	ck_assert_int_eq(cmap_track_add(other, "f.f", CMAP_TRACK_ADD, finalize_inside, NULL,
+	ck_assert_int_eq(cmap_track_add(other, "f.f", CMAP_TRACK_ADD, finalize_inside, nullptr,
 	    &track), CS_OK);
 	ck_assert_int_eq(cmap_set_uint8(cmap, "f.f", 1), CS_OK);
 	seen.count = 0;

@@ -50,10 +50,10 @@ daemon_start(void)
 	daemon_pid = fork();
 	if (daemon_pid == 0) {
 		(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-		if (getppid() != parent || freopen(log, "a", stderr) == NULL)
+		if (getppid() != parent || freopen(log, "a", stderr) == nullptr)
 			_exit(99);
 		execl("./corosync", "corosync", "-f", "-p", "-i", instance, "--run-dir", work,
-		    "--state-dir", work, "-c", config, (char *) NULL);
+		    "--state-dir", work, "-c", config, (char *) nullptr);
 		_exit(99);
 	}
 	ck_assert_int_gt(daemon_pid, 0);
@@ -63,7 +63,7 @@ void
 daemon_stop(int signal_number)
 {
 	(void) kill(daemon_pid, signal_number);
-	ck_assert_int_eq(waitpid(daemon_pid, NULL, 0), daemon_pid);
+	ck_assert_int_eq(waitpid(daemon_pid, nullptr, 0), daemon_pid);
 }
 
 static void
@@ -112,7 +112,7 @@ sum_of(const uint8_t *data, size_t len)
 static struct seen *
 seen_of(cpg_handle_t handle)
 {
-	void *context = NULL;
+	void *context = nullptr;
 
 	ck_assert_int_eq(cpg_context_get(handle, &context), CS_OK);
 	return context;
@@ -204,7 +204,7 @@ open_handle(struct seen *seen)
 		error = cpg_model_initialize(&handle, CPG_MODEL_V1, (cpg_model_data_t *) &model,
 		    seen);
 		if (error != CS_OK)
-			(void) poll(NULL, 0, 20);	/* the daemon is starting */
+			(void) poll(nullptr, 0, 20);	/* the daemon is starting */
 	}
 	ck_assert_int_eq(error, CS_OK);
 	return handle;
@@ -218,7 +218,7 @@ open_joined(struct seen *seen, const char *group)
 	cs_error_t error;
 
 	while ((error = cpg_join(handle, &name)) == CS_ERR_TRY_AGAIN)
-		(void) poll(NULL, 0, 5);
+		(void) poll(nullptr, 0, 5);
 	ck_assert_int_eq(error, CS_OK);
 	while (seen->changes == 0 || seen->rings == 0)
 		ck_assert_int_eq(cpg_dispatch(handle, CS_DISPATCH_ONE), CS_OK);
@@ -270,7 +270,7 @@ START_TEST(bad_handles)
 
 		ck_assert_int_eq(cpg_fd_get(h, &number), CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_context_get(h, &pointer), CS_ERR_BAD_HANDLE);
-		ck_assert_int_eq(cpg_context_set(h, NULL), CS_ERR_BAD_HANDLE);
+		ck_assert_int_eq(cpg_context_set(h, nullptr), CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_join(h, &name), CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_leave(h, &name), CS_ERR_BAD_HANDLE);
@@ -283,7 +283,8 @@ START_TEST(bad_handles)
 		ck_assert_int_eq(cpg_zcb_free(h, &number), CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_zcb_mcast_joined(h, CPG_TYPE_AGREED, &number, 1),
 		    CS_ERR_BAD_HANDLE);
-		ck_assert_int_eq(cpg_iteration_initialize(h, CPG_ITERATION_ALL, NULL, &iteration),
+		ck_assert_int_eq(cpg_iteration_initialize(h, CPG_ITERATION_ALL, nullptr,
+		    &iteration),
 		    CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_iteration_next(h, &entry), CS_ERR_BAD_HANDLE);
 		ck_assert_int_eq(cpg_iteration_finalize(h), CS_ERR_BAD_HANDLE);
@@ -299,40 +300,42 @@ START_TEST(bad_arguments)
 {
 	cpg_model_v1_data_t model = { .model = CPG_MODEL_V1, .flags = 2 };
 	struct cpg_name name = name_of("g"), too_long = { .length = 129 };
-	struct iovec hole = { .iov_base = NULL, .iov_len = 1 };
+	struct iovec hole = { .iov_base = nullptr, .iov_len = 1 };
 	struct iovec huge[2] = { { &name, SIZE_MAX - 3 }, { &name, 100 } };
 	struct iovec over = { &name, 64u * 1024 * 1024 + 1 };
 	struct seen seen;
 	cpg_handle_t h;
 	cpg_iteration_handle_t iteration;
 
-	ck_assert_int_eq(cpg_initialize(NULL, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, NULL, NULL), CS_OK);
+	ck_assert_int_eq(cpg_initialize(nullptr, nullptr), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, nullptr, nullptr), CS_OK);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
-	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, (cpg_model_data_t *) &model, NULL),
+	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, (cpg_model_data_t *) &model,
+	    nullptr),
 	    CS_ERR_INVALID_PARAM);
 	model.flags = 0;
 	ck_assert_int_eq(cpg_model_initialize(&h, (cpg_model_t) 2, (cpg_model_data_t *) &model,
-	    NULL), CS_ERR_INVALID_PARAM);
+	    nullptr), CS_ERR_INVALID_PARAM);
 	h = open_joined(&seen, "bad-arguments");
-	ck_assert_int_eq(cpg_join(h, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_join(h, nullptr), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_join(h, &too_long), CS_ERR_NAME_TOO_LONG);
 	ck_assert_int_eq(cpg_leave(h, &too_long), CS_ERR_NAME_TOO_LONG);
 	ck_assert_int_eq(cpg_leave(h, &name), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(cpg_dispatch(h, (cs_dispatch_flags_t) 0), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_dispatch(h, (cs_dispatch_flags_t) 5), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_fd_get(h, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_local_get(h, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, NULL, 1), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_fd_get(h, nullptr), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_local_get(h, nullptr), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, nullptr, 1), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, &hole, 1), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, huge, 2), CS_ERR_TOO_BIG);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, &over, 1), CS_ERR_TOO_BIG);
-	ck_assert_int_eq(cpg_mcast_joined(h, (cpg_guarantee_t) 4, NULL, 0), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_mcast_joined(h, (cpg_guarantee_t) 4, nullptr, 0),
+	    CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, &hole, 100000),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_iteration_initialize(h, (cpg_iteration_type_t) 0, NULL, &iteration),
+	ck_assert_int_eq(cpg_iteration_initialize(h, (cpg_iteration_type_t) 0, nullptr, &iteration),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_iteration_initialize(h, CPG_ITERATION_ONE_GROUP, NULL, &iteration),
+	ck_assert_int_eq(cpg_iteration_initialize(h, CPG_ITERATION_ONE_GROUP, nullptr, &iteration),
 	    CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
 }
@@ -380,7 +383,7 @@ START_TEST(finalize_and_join_again)
 		cs_error_t error;
 
 		while ((error = cpg_join(h, &group)) == CS_ERR_TRY_AGAIN)
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 		ck_assert_int_eq(error, CS_OK);
 		ck_assert_int_eq(cpg_finalize(h), CS_OK);
 	}
@@ -510,12 +513,12 @@ START_TEST(null_callbacks)
 {
 	struct cpg_name group = name_of("null");
 	cpg_handle_t h;
-	cpg_callbacks_t none = { 0 };
+	cpg_callbacks_t none = {};
 
 	for (int i = 0; i < 2; i++) {
-		ck_assert_int_eq(cpg_initialize(&h, i == 0 ? NULL : &none), CS_OK);
+		ck_assert_int_eq(cpg_initialize(&h, i == 0 ? nullptr : &none), CS_OK);
 		while (cpg_join(h, &group) == CS_ERR_TRY_AGAIN)
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 		ck_assert_int_eq(send_text(h, "x"), CS_OK);
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);	/* the change */
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);	/* the message */
@@ -593,23 +596,23 @@ START_TEST(fork_while_connecting)
 		struct cpg_name name = name_of("ghost");
 
 		ck_assert_int_eq(kill(daemon_pid, SIGSTOP), 0);
-		ck_assert_int_eq(pthread_create(&thread, NULL, open_in_thread, &own), 0);
-		(void) poll(NULL, 0, 200);
+		ck_assert_int_eq(pthread_create(&thread, nullptr, open_in_thread, &own), 0);
+		(void) poll(nullptr, 0, 200);
 		if (fork() == 0) {
-			(void) poll(NULL, 0, 10000);
+			(void) poll(nullptr, 0, 10000);
 			_exit(0);
 		}
 		ck_assert_int_eq(kill(daemon_pid, SIGCONT), 0);
 		ck_assert_int_eq(pthread_join(thread, &opened), 0);
 		ck_assert_int_eq(cpg_join((cpg_handle_t) (uintptr_t) opened, &name), CS_OK);
-		(void) poll(NULL, 0, 200);
+		(void) poll(nullptr, 0, 200);
 		_exit(0);
 	}
 	while (seen.members < 2)
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
-	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+	ck_assert_int_eq(waitpid(child, nullptr, 0), child);
 	for (int i = 0; i < 50 && seen.members == 2; i++) {
-		(void) poll(NULL, 0, 50);
+		(void) poll(nullptr, 0, 50);
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_OK);
 	}
 	ck_assert_uint_eq(seen.members, 1);
@@ -638,7 +641,7 @@ START_TEST(reasons)
 			ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
 		ck_assert_uint_eq(seen.members, 1);
 		ck_assert_uint_eq(seen.reason, dies ? CPG_REASON_PROCDOWN : CPG_REASON_LEAVE);
-		ck_assert_int_eq(waitpid(child, NULL, 0), child);
+		ck_assert_int_eq(waitpid(child, nullptr, 0), child);
 	}
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
 }
@@ -657,11 +660,11 @@ sender_thread(void *argument)
 		if (error == CS_OK)
 			i++;
 		else if (error == CS_ERR_TRY_AGAIN)
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 		else
 			return argument;
 	}
-	return NULL;
+	return nullptr;
 }
 
 START_TEST(one_thread_sends_one_dispatches)
@@ -671,7 +674,7 @@ START_TEST(one_thread_sends_one_dispatches)
 	pthread_t thread;
 	void *result;
 
-	ck_assert_int_eq(pthread_create(&thread, NULL, sender_thread, &h), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, sender_thread, &h), 0);
 	wait_messages(h, &seen, THREAD_MESSAGES);
 	ck_assert_int_eq(pthread_join(thread, &result), 0);
 	ck_assert_ptr_null(result);
@@ -727,7 +730,7 @@ START_TEST(daemon_dies)
 	ck_assert_int_eq(send_text(h, "x"), CS_ERR_LIBRARY);
 	ck_assert_int_eq(cpg_local_get(h, &node_id), CS_OK);	/* the library knows this value */
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
-	ck_assert_int_eq(cpg_initialize(&h, NULL), CS_ERR_LIBRARY);
+	ck_assert_int_eq(cpg_initialize(&h, nullptr), CS_ERR_LIBRARY);
 	daemon_start();					/* ends with this process */
 	h = open_joined(&seen, "dies");
 	ck_assert_int_eq(send_text(h, "alive again"), CS_OK);

@@ -5,7 +5,6 @@
  */
 #ifndef TEST_DAEMON_TEST_LIBCPG_H
 #define TEST_DAEMON_TEST_LIBCPG_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -61,7 +61,7 @@ START_TEST(large_messages_come_whole)
 END_TEST
 
 /* Joins and leaves until it is killed.  Each change makes unfinished large messages void. */
-static _Noreturn void
+[[noreturn]] static void
 join_and_leave_forever(void)
 {
 	struct seen seen;
@@ -71,12 +71,12 @@ join_and_leave_forever(void)
 
 		(void) cpg_dispatch(h, CS_DISPATCH_ALL);
 		(void) cpg_finalize(h);
-		(void) poll(NULL, 0, 30);
+		(void) poll(nullptr, 0, 30);
 	}
 }
 
 /* A member that checks that it receives exactly `count` complete messages of `len` bytes. */
-static _Noreturn void
+[[noreturn]] static void
 receiver(int ready, unsigned int count, size_t len)
 {
 	struct seen seen;
@@ -153,7 +153,7 @@ START_TEST(stopped_sender_blocks_no_main_loop)
 	ck_assert_int_eq(kill(child, SIGCONT), 0);
 	wait_messages(h, &seen, 1);
 	ck_assert_uint_eq(seen.bytes, 60 * MIB);
-	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+	ck_assert_int_eq(waitpid(child, nullptr, 0), child);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
 }
 END_TEST
@@ -175,7 +175,7 @@ START_TEST(killed_sender_leaves_nothing)
 	}
 	while (seen.members < 2)
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
-	(void) poll(NULL, 0, 10);
+	(void) poll(nullptr, 0, 10);
 	ck_assert_int_eq(kill(child, SIGKILL), 0);
 	while (seen.members > 1)
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_OK);
@@ -183,7 +183,7 @@ START_TEST(killed_sender_leaves_nothing)
 	ck_assert(seen.messages == 0 || seen.bytes == 60 * MIB);
 	ck_assert_int_eq(send_text(h, "still here"), CS_OK);
 	wait_messages(h, &seen, seen.messages + 1);
-	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+	ck_assert_int_eq(waitpid(child, nullptr, 0), child);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
 }
 END_TEST

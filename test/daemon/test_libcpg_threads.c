@@ -32,7 +32,7 @@ on_turn(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_addr
     size_t member_count, const struct cpg_address *left, size_t left_count,
     const struct cpg_address *joined, size_t joined_count)
 {
-	void *context = NULL;
+	void *context = nullptr;
 	struct turn *turn;
 
 	(void) group, (void) members, (void) member_count, (void) left, (void) joined;
@@ -52,7 +52,7 @@ static void *
 dispatcher_thread(void *argument)
 {
 	(void) cpg_dispatch(*(cpg_handle_t *) argument, CS_DISPATCH_BLOCKING);
-	return NULL;
+	return nullptr;
 }
 
 static cpg_handle_t
@@ -65,7 +65,7 @@ open_turning(struct turn *turn)
 	for (int i = 0; i < 500 && error != CS_OK; i++) {
 		error = cpg_initialize(&handle, &callbacks);
 		if (error != CS_OK)
-			(void) poll(NULL, 0, 20);	/* the daemon is still starting */
+			(void) poll(nullptr, 0, 20);	/* the daemon is still starting */
 	}
 	ck_assert_int_eq(error, CS_OK);
 	ck_assert_int_eq(cpg_context_set(handle, turn), CS_OK);
@@ -78,30 +78,30 @@ join_patiently(cpg_handle_t handle, const struct cpg_name *name)
 	cs_error_t error;
 
 	while ((error = cpg_join(handle, name)) == CS_ERR_TRY_AGAIN)
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	ck_assert_int_eq(error, CS_OK);
 }
 
 START_TEST(callback_of_a_join_may_send)
 {
 	struct cpg_name name = name_of("turns");
-	struct turn turn = { 0 };
+	struct turn turn = {};
 	cpg_handle_t h = open_turning(&turn);
 	pthread_t thread;
 
-	ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, dispatcher_thread, &h), 0);
 	for (unsigned int i = 1; i <= TURNS; i++) {
 		join_patiently(h, &name);
 		while (count_of(&turn.joined) < i)
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 		ck_assert_int_eq(turn.sent, CS_OK);
 		ck_assert_int_eq(cpg_leave(h, &name), CS_OK);
 		ck_assert_int_eq(send_text(h, "too late"), CS_ERR_NOT_EXIST);
 		while (count_of(&turn.left) < i)
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 	}
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 }
 END_TEST
 
@@ -122,9 +122,10 @@ START_TEST(callback_of_a_join_may_finalize)
 			cpg_handle_t h = open_turning(&turn);
 			pthread_t thread;
 
-			ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
+			ck_assert_int_eq(pthread_create(&thread, nullptr, dispatcher_thread,
+			    &h), 0);
 			join_patiently(h, &name);
-			ck_assert_int_eq(pthread_join(thread, NULL), 0);
+			ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 			ck_assert_uint_eq(turn.joined, 1);
 		}
 		_exit(0);
@@ -152,10 +153,10 @@ finalizer_thread(void *argument)
 	/* After the first message, the other thread is surely in its call. */
 	ck_assert_int_eq(cpg_context_get(*(cpg_handle_t *) argument, (void **) &seen), CS_OK);
 	while (__atomic_load_n(&seen->messages, __ATOMIC_RELAXED) == 0)
-		(void) poll(NULL, 0, 1);
-	(void) poll(NULL, 0, 100);
+		(void) poll(nullptr, 0, 1);
+	(void) poll(nullptr, 0, 100);
 	(void) cpg_finalize(*(cpg_handle_t *) argument);
-	return NULL;
+	return nullptr;
 }
 
 START_TEST(another_thread_finalizes)
@@ -165,9 +166,9 @@ START_TEST(another_thread_finalizes)
 	pthread_t thread;
 
 	ck_assert_int_eq(send_text(h, "in"), CS_OK);
-	ck_assert_int_eq(pthread_create(&thread, NULL, finalizer_thread, &h), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, finalizer_thread, &h), 0);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_OK);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
 }
 END_TEST
@@ -177,7 +178,7 @@ sender_thread(void *argument)
 {
 	for (unsigned int i = 0; i < 100000000; i++)
 		(void) send_text(*(cpg_handle_t *) argument, "hello");
-	return NULL;
+	return nullptr;
 }
 
 START_TEST(a_sender_is_canceled)
@@ -213,7 +214,7 @@ START_TEST(a_callback_is_canceled)
 	cpg_handle_t h;
 	struct cancelable thread = { .run = dispatcher_thread, .argument = &h };
 
-	ck_assert_int_eq(cpg_initialize(&h, &(cpg_callbacks_t) { on_first_sleep, NULL }), CS_OK);
+	ck_assert_int_eq(cpg_initialize(&h, &(cpg_callbacks_t) { on_first_sleep, nullptr }), CS_OK);
 	ck_assert_int_eq(cpg_join(h, &group), CS_OK);
 	ck_assert_int_eq(send_text(h, "first"), CS_OK);
 	ck_assert_int_eq(send_text(h, "second"), CS_OK);

@@ -47,7 +47,7 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, 
 {
 	(void) group, (void) node_id, (void) pid;
 	__atomic_fetch_add(&waiter->messages, 1, __ATOMIC_RELEASE);
-	if (waiter->on_message != NULL)
+	if (waiter->on_message != nullptr)
 		waiter->on_message(handle, data, len);
 }
 
@@ -75,11 +75,11 @@ waiter_open(struct waiter *mine, const char *group, unsigned int members)
 	for (int i = 0; i < 500 && error != CS_OK; i++) {
 		error = cpg_initialize(&handle, &callbacks);
 		if (error != CS_OK)
-			(void) poll(NULL, 0, 20);	/* the daemon is starting */
+			(void) poll(nullptr, 0, 20);	/* the daemon is starting */
 	}
 	ck_assert_int_eq(error, CS_OK);
 	while ((error = cpg_join(handle, &waiter->name)) == CS_ERR_TRY_AGAIN)
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	ck_assert_int_eq(error, CS_OK);
 	while (count_of(&waiter->members) < members)
 		ck_assert_int_eq(cpg_dispatch(handle, CS_DISPATCH_ONE), CS_OK);
@@ -101,7 +101,7 @@ send_again(cpg_handle_t handle, unsigned int ms)
 	cs_error_t error;
 
 	while ((error = send_message(handle)) == CS_ERR_TRY_AGAIN && ms-- > 0)
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	return error;
 }
 
@@ -129,7 +129,7 @@ static void
 sends_first(void)
 {
 	enum { COUNT = 600 };	/* 112 MiB in total, more than rings, queues and backlog hold */
-	struct waiter own = { 0 };
+	struct waiter own = {};
 	cpg_handle_t h = waiter_open(&own, "sends first", FEW);
 
 	for (unsigned int i = 0; i < COUNT; i++)
@@ -150,7 +150,7 @@ static void
 sends_to_two(void)
 {
 	enum { COUNT = 600 };
-	struct waiter own = { 0 };
+	struct waiter own = {};
 	cpg_handle_t h[2];
 
 	h[0] = waiter_open(&own, "one of two", FEW);
@@ -173,14 +173,14 @@ static void
 waits_for_flow(void)
 {
 	enum { COUNT = 600 };
-	struct waiter own = { 0 };
+	struct waiter own = {};
 	cpg_handle_t h = waiter_open(&own, "flow", FEW);
 	cpg_flow_control_state_t state = CPG_FLOW_CONTROL_DISABLED;
 
 	for (unsigned int i = 0; i < COUNT;) {
 		ck_assert_int_eq(cpg_flow_control_state_get(h, &state), CS_OK);
 		if (state == CPG_FLOW_CONTROL_ENABLED)
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 		else
 			i += send_message(h) == CS_OK;
 	}
@@ -205,7 +205,7 @@ answer(cpg_handle_t handle, const uint8_t *data, size_t len)
 	if (len == 1)
 		return;
 	while ((error = cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1)) == CS_ERR_TRY_AGAIN)
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	ck_assert_int_eq(error, CS_OK);
 }
 
@@ -213,7 +213,7 @@ static void
 answers_much(void)
 {
 	enum { COUNT = 2000 };	/* 375 MiB in total, more than the library reads ahead */
-	struct waiter own = { 0 };
+	struct waiter own = {};
 	cpg_handle_t h = waiter_open(&own, "answers", FEW);
 	/* With a sanitizer or valgrind, the time limit is longer. */
 	const char *times = getenv("CK_TIMEOUT_MULTIPLIER");
@@ -227,7 +227,7 @@ answers_much(void)
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
 	(void) clock_gettime(CLOCK_MONOTONIC, &end);
 	ck_assert_int_lt(end.tv_sec - begin.tv_sec,
-	    times == NULL ? 10 : 10 * strtol(times, NULL, 10));
+	    times == nullptr ? 10 : 10 * strtol(times, nullptr, 10));
 	/* Receive all answers, so that the other programs can end as well. */
 	while (own.messages < FEW * COUNT + FEW * FEW * COUNT)
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
@@ -244,7 +244,7 @@ static void
 work_slowly(cpg_handle_t handle, const uint8_t *data, size_t len)
 {
 	(void) handle, (void) data, (void) len;
-	(void) poll(NULL, 0, 2);
+	(void) poll(nullptr, 0, 2);
 }
 
 /* The first program reads most messages ahead, and then its callbacks take more than two seconds.
@@ -253,7 +253,7 @@ static void
 dispatches_slowly(void)
 {
 	enum { COUNT = 900, OTHERS = 1200 };
-	struct waiter own = { 0 };
+	struct waiter own = {};
 	cpg_handle_t h = waiter_open(&own, "slowly", FEW);
 	bool slow = place_in_crowd == 0;
 
@@ -280,7 +280,7 @@ END_TEST
 START_TEST(sender_that_reads_is_not_cut_off)
 {
 	enum { COUNT = 1600 };
-	struct waiter own = { 0 };
+	struct waiter own = {};
 	cpg_handle_t h = waiter_open(&own, "reads", 1);
 	unsigned int sent = 0, most = 0;
 
@@ -288,7 +288,7 @@ START_TEST(sender_that_reads_is_not_cut_off)
 		while (sent < COUNT && send_message(h) == CS_OK)
 			sent++;
 		most = sent - own.messages > most ? sent - own.messages : most;
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
 	}
 	ck_assert_uint_gt(most * MESSAGE_BYTES, LARGE_BYTES);	/* more than its two rings hold */
@@ -301,7 +301,7 @@ dispatcher_thread(void *argument)
 {
 	ck_assert_int_ne(cpg_dispatch(*(cpg_handle_t *) argument, CS_DISPATCH_BLOCKING),
 	    CS_ERR_LIBRARY);
-	return NULL;
+	return nullptr;
 }
 
 static bool
@@ -315,13 +315,12 @@ is_all(const uint8_t *data, size_t len, uint8_t byte)
 
 /* The callback may write to its message, which must stay the same while the callback waits. */
 static void
-work_locked(cpg_handle_t handle, const uint8_t *data, size_t len)
+work_locked(cpg_handle_t, const uint8_t *data, size_t len)
 {
 	enum { PASSES = 4 };
 	bool locked = false;
 	uint8_t byte = 0;
 
-	(void) handle;
 	while (!locked && byte < PASSES) {
 		memset((uint8_t *) (uintptr_t) data, ++byte, len);
 		ck_assert(is_all(data, len, byte));
@@ -343,7 +342,7 @@ sends_locked(void)
 	cs_error_t error;
 	pthread_t thread;
 
-	ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, dispatcher_thread, &h), 0);
 	for (unsigned int i = 0, small = 0; i < COUNT;) {
 		(void) pthread_mutex_lock(&application);
 		error = small < SMALL ? send_message(h) :
@@ -354,13 +353,13 @@ sends_locked(void)
 			small = small < SMALL ? small + 1 : 0;
 		} else {
 			ck_assert_int_eq(error, CS_ERR_TRY_AGAIN);
-			(void) poll(NULL, 0, 1);
+			(void) poll(nullptr, 0, 1);
 		}
 	}
 	while (count_of(&own.messages) < FEW * COUNT * (SMALL + 1))
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	free(large.iov_base);
 }
 
@@ -376,10 +375,10 @@ static void
 leave_too(cpg_handle_t handle, const uint8_t *data, size_t len)
 {
 	(void) data, (void) len;
-	waiter->on_message = NULL;
+	waiter->on_message = nullptr;
 	while (!__atomic_load_n(&waiter->leaving, __ATOMIC_ACQUIRE))
-		(void) poll(NULL, 0, 1);
-	(void) poll(NULL, 0, 50);	/* the other thread waits by now */
+		(void) poll(nullptr, 0, 1);
+	(void) poll(nullptr, 0, 50);	/* the other thread waits by now */
 	__atomic_store_n(&waiter->left, (unsigned int) cpg_leave(handle, &waiter->name),
 	    __ATOMIC_RELEASE);
 }
@@ -392,16 +391,16 @@ leaves_twice(void)
 	cpg_handle_t h = waiter_open(&own, "leaves twice", CROWD);
 	pthread_t thread;
 
-	ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, dispatcher_thread, &h), 0);
 	for (unsigned int i = 0; i < COUNT && send_again(h, 600) == CS_OK; i++)
 		;
 	__atomic_store_n(&own.leaving, true, __ATOMIC_RELEASE);
 	ck_assert_int_eq(cpg_leave(h, &own.name), CS_OK);
 	while (count_of(&own.left) == 0)
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	ck_assert_uint_eq(own.left, CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 }
 
 /* One thread leaves while the ring is full, and a callback in the dispatching thread leaves as
@@ -413,15 +412,14 @@ START_TEST(two_threads_leave)
 END_TEST
 
 static void
-fork_here(cpg_handle_t handle, const uint8_t *data, size_t len)
+fork_here(cpg_handle_t, const uint8_t *data, size_t len)
 {
-	(void) handle;
-	waiter->on_message = NULL;
+	waiter->on_message = nullptr;
 	waiter->child = fork();
 	if (waiter->child != 0)
 		return;
 	for (int i = 0; i < 30 && is_all(data, len, 'A'); i++)
-		(void) poll(NULL, 0, 20);
+		(void) poll(nullptr, 0, 20);
 	_exit(is_all(data, len, 'A') ? 0 : 1);
 }
 
@@ -455,8 +453,8 @@ maps_count(void)
 	char line[512];
 
 	ck_assert_ptr_nonnull(maps);
-	while (fgets(line, sizeof line, maps) != NULL)
-		count += strstr(line, "/memfd:corosync") != NULL;
+	while (fgets(line, sizeof line, maps) != nullptr)
+		count += strstr(line, "/memfd:corosync") != nullptr;
 	(void) fclose(maps);
 	return count;
 }
@@ -472,7 +470,7 @@ dispatch_and_wait(cpg_handle_t handle, const uint8_t *data, size_t len)
 
 	ck_assert_ptr_nonnull(large.iov_base);
 	(void) data, (void) len;
-	waiter->on_message = NULL;
+	waiter->on_message = nullptr;
 	if (waiter->depth++ == 0) {
 		for (unsigned int round = 0; round < ROUNDS; round++) {
 			first = waiter->messages + 1;
@@ -487,7 +485,7 @@ dispatch_and_wait(cpg_handle_t handle, const uint8_t *data, size_t len)
 				waiter->most_maps = count;
 		}
 	} else {
-		(void) poll(NULL, 0, 30);	/* the remaining messages have arrived */
+		(void) poll(nullptr, 0, 30);	/* the remaining messages have arrived */
 		ck_assert_int_eq(cpg_mcast_joined(handle, CPG_TYPE_AGREED, &large, 1), CS_OK);
 	}
 	free(large.iov_base);

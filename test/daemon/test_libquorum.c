@@ -39,21 +39,19 @@ note_list(const char *name, const uint32_t *list, uint32_t count)
 }
 
 static void
-on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring_id, uint32_t count,
+on_quorum(quorum_handle_t, uint32_t quorate, struct quorum_ring_id ring_id, uint32_t count,
     const uint32_t *list)
 {
-	(void) handle;
 	note("quorum %u ring %u.%u", quorate, ring_id.nodeid, (unsigned int) ring_id.seq);
 	note_list("members", list, count);
 	note("\n");
 }
 
 static void
-on_nodes(quorum_handle_t handle, struct quorum_ring_id ring_id, uint32_t count,
+on_nodes(quorum_handle_t, struct quorum_ring_id ring_id, uint32_t count,
     const uint32_t *list, uint32_t joined_count, const uint32_t *joined, uint32_t left_count,
     const uint32_t *left)
 {
-	(void) handle;
 	note("nodes ring %u.%u", ring_id.nodeid, (unsigned int) ring_id.seq);
 	note_list("members", list, count);
 	note_list("joined", joined, joined_count);
@@ -62,10 +60,9 @@ on_nodes(quorum_handle_t handle, struct quorum_ring_id ring_id, uint32_t count,
 }
 
 static void
-on_quorum_v0(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
+on_quorum_v0(quorum_handle_t, uint32_t quorate, uint64_t ring_seq, uint32_t count,
     uint32_t *list)
 {
-	(void) handle;
 	note("v0 quorum %u ring %u", quorate, (unsigned int) ring_seq);
 	note_list("members", list, count);
 	note("\n");
@@ -80,7 +77,7 @@ open_v1(void)
 	uint32_t type = 9;
 
 	ck_assert_int_eq(quorum_model_initialize(&handle, QUORUM_MODEL_V1,
-	    (quorum_model_data_t *) &data, &type, NULL), CS_OK);
+	    (quorum_model_data_t *) &data, &type, nullptr), CS_OK);
 	ck_assert_uint_eq(type, QUORUM_SET);
 	return handle;
 }
@@ -125,8 +122,8 @@ START_TEST(changes_are_reported_in_order)
 	    "quorum 0 ring 2.8 members 2\n"
 	    "nodes ring 1.12 members 1 2 5 joined 1 5 left\n"
 	    "quorum 1 ring 1.12 members 1 2 5\n");
-	step(0, NULL, 0, false);	/* the same ring */
-	step(0, NULL, 0, false);	/* nothing is new */
+	step(0, nullptr, 0, false);	/* the same ring */
+	step(0, nullptr, 0, false);	/* nothing is new */
 	expect(handle, "quorum 0 ring 1.12 members 1 2 5\n");
 	quorum_daemon_step(&votes);
 	expect(handle, "quorum 1 ring 1.12 members 1 2 5\n");
@@ -137,8 +134,8 @@ END_TEST
 static void *
 doubt_end(void *unused)
 {
-	(void) poll(NULL, 0, 100);
-	step(0, NULL, 0, true);
+	(void) poll(nullptr, 0, 100);
+	step(0, nullptr, 0, true);
 	return unused;
 }
 
@@ -151,10 +148,10 @@ START_TEST(a_start_in_doubt_returns_with_its_first_event)
 	pthread_t thread;
 
 	quorum_daemon_step(&doubt);
-	ck_assert_int_eq(pthread_create(&thread, NULL, doubt_end, NULL), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, doubt_end, nullptr), 0);
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_OK);
 	expect(handle, "nodes ring 1.4 members 1 2 joined left\nquorum 1 ring 1.4 members 1 2\n");
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 }
 END_TEST
@@ -173,7 +170,7 @@ START_TEST(a_start_in_doubt_does_not_wait_for_a_new_ring)
 	doubt.aborted = false;
 	quorum_daemon_step(&doubt);
 	expect(handle, "nodes ring 1.12 members 1 joined left 2\nquorum 0 ring 1.12 members 1\n");
-	step(0, NULL, 0, true);
+	step(0, nullptr, 0, true);
 	expect(handle, "quorum 1 ring 1.12 members 1\n");
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 }
@@ -246,7 +243,7 @@ START_TEST(model_0_and_no_provider)
 	ck_assert_int_eq(quorum_getquorate(handle, &quorate), CS_OK);
 	ck_assert_int_eq(quorate, 1);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
-	ck_assert_int_eq(quorum_initialize(&handle, NULL, &type), CS_OK);
+	ck_assert_int_eq(quorum_initialize(&handle, nullptr, &type), CS_OK);
 	ck_assert_uint_eq(type, QUORUM_FREE);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 }
@@ -290,7 +287,7 @@ START_TEST(dispatch)
 
 	/* A callback ends the session, and so ends a dispatch that waits for ever. */
 	ck_assert_int_eq(quorum_model_initialize(&handle, QUORUM_MODEL_V1,
-	    (quorum_model_data_t *) &data, &type, NULL), CS_OK);
+	    (quorum_model_data_t *) &data, &type, nullptr), CS_OK);
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_OK);
 	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_BLOCKING), CS_OK);
 	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
@@ -313,7 +310,7 @@ START_TEST(another_thread_finalizes)
 	void *error;
 	int quorate;
 
-	ck_assert_int_eq(pthread_create(&thread, NULL, dispatch_for_ever, &same), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, dispatch_for_ever, &same), 0);
 	for (int i = 0; i < 100; i++)	/* calls go on while it waits */
 		ck_assert_int_eq(quorum_getquorate(handle, &quorate), CS_OK);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
@@ -330,15 +327,16 @@ START_TEST(wrong_arguments)
 	uint32_t type;
 	int number;
 
-	ck_assert_int_eq(quorum_initialize(NULL, NULL, &type), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(quorum_initialize(&handle, NULL, NULL), CS_OK);
+	ck_assert_int_eq(quorum_initialize(nullptr, nullptr, &type), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(quorum_initialize(&handle, nullptr, nullptr), CS_OK);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
-	ck_assert_int_eq(quorum_model_initialize(&handle, (quorum_model_t) 2, NULL, &type, NULL),
+	ck_assert_int_eq(quorum_model_initialize(&handle, (quorum_model_t) 2, nullptr, &type,
+	    nullptr),
 	    CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(quorum_initialize(&handle, NULL, &type), CS_OK);
-	ck_assert_int_eq(quorum_getquorate(handle, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(quorum_fd_get(handle, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(quorum_context_get(handle, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(quorum_initialize(&handle, nullptr, &type), CS_OK);
+	ck_assert_int_eq(quorum_getquorate(handle, nullptr), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(quorum_fd_get(handle, nullptr), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(quorum_context_get(handle, nullptr), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(quorum_context_get(handle, &context), CS_OK);
 	ck_assert_ptr_null(context);
 	ck_assert_int_eq(quorum_context_set(handle, &handle), CS_OK);
@@ -350,7 +348,7 @@ START_TEST(wrong_arguments)
 	ck_assert_int_eq(quorum_getquorate(handle, &number), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(quorum_fd_get(handle, &number), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(quorum_context_get(handle, &context), CS_ERR_BAD_HANDLE);
-	ck_assert_int_eq(quorum_context_set(handle, NULL), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(quorum_context_set(handle, nullptr), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_ERR_BAD_HANDLE);
 	ck_assert_int_eq(quorum_trackstop(handle), CS_ERR_BAD_HANDLE);
 }
@@ -370,7 +368,7 @@ START_TEST(the_daemon_ends)
 	ck_assert_int_eq(quorum_getquorate(handle, &quorate), CS_ERR_LIBRARY);
 	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_BLOCKING), CS_ERR_LIBRARY);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
-	ck_assert_int_eq(quorum_initialize(&handle, NULL, &type), CS_ERR_LIBRARY);
+	ck_assert_int_eq(quorum_initialize(&handle, nullptr, &type), CS_ERR_LIBRARY);
 	quorum_daemon_start();
 }
 END_TEST

@@ -30,7 +30,7 @@ file_increment(const char *kind, const char *path)
 	if (pread(fd, text, sizeof text - 1, 0) < 0)
 		err(1, "%s cannot be read", path);
 	(void) usleep(PAUSE_US);
-	len = snprintf(text, sizeof text, "%ld\n", strtol(text, NULL, 10) + 1);
+	len = snprintf(text, sizeof text, "%ld\n", strtol(text, nullptr, 10) + 1);
 	if (pwrite(fd, text, (size_t) len, 0) != len || fsync(fd) < 0)
 		err(1, "%s cannot be written", path);
 	return fd;
@@ -49,7 +49,7 @@ main(int argc, char **argv)
 		(void) pause();
 		return close(fd);
 	}
-	for (long left = strtol(argv[3], NULL, 10); left > 0; left--)
+	for (long left = strtol(argv[3], nullptr, 10); left > 0; left--)
 		(void) close(file_increment(argv[1], argv[2]));
 	return 0;
 }

@@ -53,7 +53,7 @@ configure(unsigned int node, unsigned int count, unsigned int port)
 	(void) snprintf(dir, sizeof dir, "%s/n%u", fault_dir, node);
 	(void) mkdir(dir, 0700);
 	out = fopen(path_of(node, "conf"), "we");
-	if (out == NULL)
+	if (out == nullptr)
 		fault_fail("configuration: %s", strerror(errno));
 	fprintf(out, "totem {\n\tversion: 2\n\tcluster_name: ft%u\n\ttransport: udpu\n}\n"
 	    "nodelist {\n", port);
@@ -74,7 +74,7 @@ daemons_configure(unsigned int count)
 		configure(node, count, port);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 become(unsigned int node, const char *library, bool controlled)
 {
 	char name[32], control[128], id[16];
@@ -96,7 +96,7 @@ become(unsigned int node, const char *library, bool controlled)
 	(void) execl("./corosync", "corosync", "-f", "-p", "-i", name, "-c", path_of(node, "conf"),
 	    "--nodeid", id,
 	    "--run-dir", path_of(node, "run"), "--state-dir", path_of(node, "state"), "-e",
-	    ".libs", (char *) NULL);
+	    ".libs", (char *) nullptr);
 	_exit(127);
 }
 
@@ -107,12 +107,12 @@ daemon_start(unsigned int node, struct inject_control *control)
 	pid_t pid;
 
 	daemon_log_mark(node);
-	if (getcwd(dir, sizeof dir) == NULL)
+	if (getcwd(dir, sizeof dir) == nullptr)
 		fault_fail("working directory: %s", strerror(errno));
 	(void) snprintf(library, sizeof library, "%s/test/fault/.libs/inject.so", dir);
 	pid = fork();
 	if (pid == 0)
-		become(node, library, control != NULL);
+		become(node, library, control != nullptr);
 	if (pid < 0)
 		fault_fail("fork: %s", strerror(errno));
 	daemons[node].pid = pid;
@@ -194,14 +194,15 @@ daemon_is_busy(unsigned int node)
 	glob_t threads;
 
 	(void) snprintf(text, sizeof text, "/proc/%d/task/*/stat", (int) daemons[node].pid);
-	if (glob(text, 0, NULL, &threads) != 0)
+	if (glob(text, 0, nullptr, &threads) != 0)
 		return false;
 	for (size_t i = 0; i < threads.gl_pathc; i++) {
 		FILE *file = fopen(threads.gl_pathv[i], "re");
 
-		if (file == NULL)
+		if (file == nullptr)
 			continue;
-		is_busy |= fgets(text, sizeof text, file) != NULL && strstr(text, ") S ") == NULL;
+		is_busy |= fgets(text, sizeof text, file) != nullptr
+		    && strstr(text, ") S ") == nullptr;
 		(void) fclose(file);
 	}
 	globfree(&threads);
@@ -237,7 +238,7 @@ file_has(const char *path, off_t from, const char *text)
 	n = pread(fd, data, SAID_BYTES_MAX, from);
 	(void) close(fd);
 	data[n > 0 ? n : 0] = '\0';
-	return strstr(data, text) != NULL;
+	return strstr(data, text) != nullptr;
 }
 
 bool

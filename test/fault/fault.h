@@ -8,7 +8,6 @@
  */
 #ifndef FAULT_FAULT_H
 #define FAULT_FAULT_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -56,7 +55,7 @@ extern pid_t fault_pid;	/* the pid of the parent process, from which names and p
  * hangs. */
 void fault_step(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Reports a wrong result for this fault, and ends the child process. */
-_Noreturn void fault_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void fault_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void fault_arm(struct inject_control *control, const struct fault *fault);
 void fault_disarm(struct inject_control *control);
 /* Returns the monotonic time in milliseconds. */

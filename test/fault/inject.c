@@ -11,7 +11,6 @@
 #include <fcntl.h>
 #include <malloc.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,13 +45,13 @@ begin(void)
 	void *map, *warm[1];
 	int fd;
 
-	if (path == NULL)
+	if (path == nullptr)
 		return;
 	fd = (int) syscall(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC, 0);
 	if (fd < 0)
 		return;
-	map = (void *) syscall(SYS_mmap, NULL, sizeof *control, PROT_READ | PROT_WRITE, MAP_SHARED,
-	    fd, 0);
+	map = (void *) syscall(SYS_mmap, nullptr, sizeof *control, PROT_READ | PROT_WRITE,
+	    MAP_SHARED, fd, 0);
 	(void) close(fd);
 	(void) backtrace(warm, 1);	/* the first call loads a library */
 	if (map != MAP_FAILED)
@@ -67,7 +66,7 @@ frame_describe(struct inject_frame *frame, void *address)
 	memset(frame, 0, sizeof *frame);
 	if (dladdr(address, &info) == 0)
 		return;
-	if (info.dli_fname != NULL)
+	if (info.dli_fname != nullptr)
 		(void) memccpy(frame->module, info.dli_fname, '\0', sizeof frame->module - 1);
 	frame->offset = (uint64_t) ((uintptr_t) address - (uintptr_t) info.dli_fbase);
 }
@@ -93,7 +92,7 @@ strikes(enum inject_class class)
 {
 	uint32_t number;
 
-	if (control == NULL || inside
+	if (control == nullptr || inside
 	    || __atomic_load_n(&control->armed, __ATOMIC_ACQUIRE) != (uint32_t) class)
 		return false;
 	number = __atomic_add_fetch(&control->count, 1, __ATOMIC_RELAXED);
@@ -112,17 +111,17 @@ is_file(int fd)
 {
 	struct stat st;
 
-	return control != NULL && control->armed == INJECT_WRITE && fstat(fd, &st) == 0
+	return control != nullptr && control->armed == INJECT_WRITE && fstat(fd, &st) == 0
 	    && S_ISREG(st.st_mode);
 }
 
 /* Finds the original function of that name. */
 #define REAL(name) \
-	static __typeof__(&name) real; \
-	if (real == NULL) { \
+	static typeof(&name) real; \
+	if (real == nullptr) { \
 		bool before = inside; \
 		inside = true; \
-		real = (__typeof__(&name)) dlsym(RTLD_NEXT, #name); \
+		real = (typeof(&name)) dlsym(RTLD_NEXT, #name); \
 		inside = before; \
 	}
 
@@ -133,19 +132,19 @@ is_file(int fd)
 EXPORT void *
 malloc(size_t size)
 {
-	return strikes(INJECT_ALLOC) ? NULL : __libc_malloc(size);
+	return strikes(INJECT_ALLOC) ? nullptr : __libc_malloc(size);
 }
 
 EXPORT void *
 calloc(size_t count, size_t size)
 {
-	return strikes(INJECT_ALLOC) ? NULL : __libc_calloc(count, size);
+	return strikes(INJECT_ALLOC) ? nullptr : __libc_calloc(count, size);
 }
 
 EXPORT void *
 realloc(void *old, size_t size)
 {
-	return strikes(INJECT_ALLOC) ? NULL : __libc_realloc(old, size);
+	return strikes(INJECT_ALLOC) ? nullptr : __libc_realloc(old, size);
 }
 
 EXPORT void *
@@ -155,28 +154,28 @@ reallocarray(void *old, size_t count, size_t size)
 
 	if (__builtin_mul_overflow(count, size, &bytes)) {
 		errno = ENOMEM;
-		return NULL;
+		return nullptr;
 	}
-	return strikes(INJECT_ALLOC) ? NULL : __libc_realloc(old, bytes);
+	return strikes(INJECT_ALLOC) ? nullptr : __libc_realloc(old, bytes);
 }
 
 EXPORT void *
 memalign(size_t alignment, size_t size)
 {
-	return strikes(INJECT_ALLOC) ? NULL : __libc_memalign(alignment, size);
+	return strikes(INJECT_ALLOC) ? nullptr : __libc_memalign(alignment, size);
 }
 
 EXPORT void *
 aligned_alloc(size_t alignment, size_t size)
 {
-	return strikes(INJECT_ALLOC) ? NULL : __libc_memalign(alignment, size);
+	return strikes(INJECT_ALLOC) ? nullptr : __libc_memalign(alignment, size);
 }
 
 EXPORT int
 posix_memalign(void **ret, size_t alignment, size_t size)
 {
-	*ret = strikes(INJECT_ALLOC) ? NULL : __libc_memalign(alignment, size);
-	return *ret != NULL ? 0 : ENOMEM;
+	*ret = strikes(INJECT_ALLOC) ? nullptr : __libc_memalign(alignment, size);
+	return *ret != nullptr ? 0 : ENOMEM;
 }
 
 #endif
@@ -301,14 +300,14 @@ EXPORT DIR *
 opendir(const char *path)
 {
 	REAL(opendir);
-	return strikes(INJECT_OPEN) ? NULL : real(path);
+	return strikes(INJECT_OPEN) ? nullptr : real(path);
 }
 
 EXPORT FILE *
 fopen(const char *path, const char *mode)
 {
 	REAL(fopen);
-	return strikes(INJECT_OPEN) ? NULL : real(path, mode);
+	return strikes(INJECT_OPEN) ? nullptr : real(path, mode);
 }
 
 EXPORT int
@@ -324,7 +323,7 @@ accept4(int fd, struct sockaddr *from, socklen_t *from_len, int flags)
 	REAL(accept4);
 	/* A server that is out of descriptors closes one to accept and refuse the client.  So this
 	 * call fails only for single faults. */
-	return control != NULL && control->times == 1 && strikes(INJECT_OPEN) ? -1
+	return control != nullptr && control->times == 1 && strikes(INJECT_OPEN) ? -1
 	    : real(fd, from, from_len, flags);
 }
 
@@ -364,7 +363,7 @@ mremap(void *old, size_t old_len, size_t len, int flags, ...)
 	va_list list;
 
 	va_start(list, flags);
-	address = (flags & MREMAP_FIXED) != 0 ? va_arg(list, void *) : NULL;
+	address = (flags & MREMAP_FIXED) != 0 ? va_arg(list, void *) : nullptr;
 	va_end(list);
 	if (strikes(INJECT_MMAP))
 		return MAP_FAILED;

@@ -74,7 +74,7 @@ fault_step(const char *format, ...)
 	__atomic_add_fetch(&report->steps, 1, __ATOMIC_RELEASE);
 }
 
-_Noreturn void
+[[noreturn]] void
 fault_fail(const char *format, ...)
 {
 	va_list args;
@@ -116,7 +116,7 @@ fault_sleep_ms(unsigned int ms)
 {
 	struct timespec time = { .tv_sec = ms / 1000, .tv_nsec = (long) (ms % 1000) * 1000000 };
 
-	(void) nanosleep(&time, NULL);
+	(void) nanosleep(&time, nullptr);
 }
 
 unsigned int
@@ -126,9 +126,9 @@ fault_entries(const char *path)
 	unsigned int count = 0;
 	DIR *dir = opendir(path);
 
-	while (dir != NULL && (entry = readdir(dir)) != NULL)
+	while (dir != nullptr && (entry = readdir(dir)) != nullptr)
 		count += entry->d_name[0] != '.';
-	if (dir != NULL)
+	if (dir != nullptr)
 		(void) closedir(dir);
 	return count;
 }
@@ -147,9 +147,9 @@ frame_name(const struct inject_frame *frame, char name[FRAME_NAME_MAX])
 	(void) snprintf(command, sizeof command, "addr2line -fse '%s' 0x%" PRIx64
 	    " 2>/dev/null | paste -sd ' '", frame->module, frame->offset - 1);
 	names = popen(command, "re");
-	if (names == NULL)
+	if (names == nullptr)
 		return;
-	if (fgets(name, FRAME_NAME_MAX, names) != NULL)
+	if (fgets(name, FRAME_NAME_MAX, names) != nullptr)
 		name[strcspn(name, "\n")] = '\0';
 	(void) pclose(names);
 }
@@ -188,13 +188,13 @@ fired_count(void)
 	return fault_own->fired + fault_daemon->fired;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 child(const struct subject *subject, struct fault fault, unsigned int count_max)
 {
 	enum outcome outcome;
 
 	(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (subject->begin != NULL)
+	if (subject->begin != nullptr)
 		subject->begin();
 	for (unsigned int i = 0; report->unfired < UNFIRED_ENOUGH && i < count_max; i++) {
 		report->at = fault.at;
@@ -273,7 +273,7 @@ library_calls(const struct inject_control *control, uint32_t ours, const struct 
 
 	for (uint32_t i = 0; i < ours; i++) {
 		function_name(&control->frame[i], name);
-		if (strstr(control->frame[i].module, e->library) != NULL
+		if (strstr(control->frame[i].module, e->library) != nullptr
 		    && strcmp(name, e->function) == 0)
 			return true;
 	}
@@ -285,7 +285,7 @@ library_calls(const struct inject_control *control, uint32_t ours, const struct 
 static bool
 is_library(const struct inject_frame *frame)
 {
-	return strstr(frame->module, ".so.") != NULL;
+	return strstr(frame->module, ".so.") != nullptr;
 }
 
 static const struct exception *
@@ -303,7 +303,7 @@ exception_find(const struct inject_control *control)
 			    && library_calls(control, ours, &exceptions[i]))
 				return &exceptions[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const char *
@@ -318,7 +318,7 @@ failure_print(const struct subject *subject, const struct fault *fault, int stat
 {
 	const struct exception *exception = exception_find(fault_daemon);
 
-	if (exception != NULL && strstr(report->failure, "ended by signal") != NULL) {
+	if (exception != nullptr && strstr(report->failure, "ended by signal") != nullptr) {
 		printf("known: %s: %s number %u: %s() crashes (%s)\n", subject->name,
 		    class_name[fault->class], report->at, exception->function,
 		    exception->why);
@@ -411,20 +411,21 @@ control_make(const char *name)
 	(void) snprintf(path, sizeof path, "%s/%s", fault_dir, name);
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0 || ftruncate(fd, sizeof(struct inject_control)) < 0)
-		return NULL;
-	map = mmap(NULL, sizeof(struct inject_control), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+		return nullptr;
+	map = mmap(nullptr, sizeof(struct inject_control), PROT_READ | PROT_WRITE, MAP_SHARED,
+	    fd, 0);
 	(void) close(fd);
-	return map == MAP_FAILED ? NULL : map;
+	return map == MAP_FAILED ? nullptr : map;
 }
 
 static bool
 pages_make(void)
 {
-	report = mmap(NULL, sizeof *report, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
-	    0);
+	report = mmap(nullptr, sizeof *report, PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	fault_own = control_make("own");
 	fault_daemon = control_make("daemon");
-	return report != MAP_FAILED && fault_own != NULL && fault_daemon != NULL;
+	return report != MAP_FAILED && fault_own != nullptr && fault_daemon != nullptr;
 }
 
 /* Runs this program again with the library preloaded, because some subjects are in this process. */
@@ -433,11 +434,11 @@ preload_self(char **argv)
 {
 	char own[128], library[4096], dir[4000];
 
-	if (getcwd(dir, sizeof dir) == NULL || mkdtemp(fault_dir) == NULL)
+	if (getcwd(dir, sizeof dir) == nullptr || mkdtemp(fault_dir) == nullptr)
 		return;
 	(void) snprintf(own, sizeof own, "%s/own", fault_dir);
 	(void) snprintf(library, sizeof library, "%s/test/fault/.libs/inject.so", dir);
-	if (control_make("own") == NULL || access(library, R_OK) != 0)
+	if (control_make("own") == nullptr || access(library, R_OK) != 0)
 		return;
 	(void) setenv(INJECT_VARIABLE, own, 1);
 	(void) setenv("FAULT_DIR", fault_dir, 1);
@@ -492,7 +493,7 @@ subject_run(const struct subject *subject, const struct selection *want, unsigne
 	    subject->classes_always };
 
 	for (enum inject_class c = CLASS_FIRST; c < INJECT_CLASS_COUNT; c++) {
-		if (want->class != NULL && strcmp(want->class, class_name[c]) != 0)
+		if (want->class != nullptr && strcmp(want->class, class_name[c]) != 0)
 			continue;
 		for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
 			struct fault fault = { .class = c, .at = want->at > 0 ? want->at : 1,
@@ -508,7 +509,7 @@ subject_run(const struct subject *subject, const struct selection *want, unsigne
 	}
 }
 
-static _Noreturn void
+[[noreturn]] static void
 usage(void)
 {
 	fprintf(stderr, "usage: faults [--sample] [--verbose] [--subject NAME] [--class NAME] "
@@ -531,7 +532,7 @@ selection_parse(int argc, char **argv)
 		else if (strcmp(argv[i], "--class") == 0 && i + 1 < argc)
 			want.class = argv[++i];
 		else if (strcmp(argv[i], "--at") == 0 && i + 1 < argc)
-			want.at = (uint32_t) strtoul(argv[++i], NULL, 10);
+			want.at = (uint32_t) strtoul(argv[++i], nullptr, 10);
 		else
 			usage();
 	}
@@ -547,11 +548,11 @@ main(int argc, char **argv)
 	const char *dir = getenv("FAULT_DIR");
 	unsigned int passed = 0, failed = 0;
 
-	if (dir == NULL)
+	if (dir == nullptr)
 		preload_self(argv);
 	else
 		(void) snprintf(fault_dir, sizeof fault_dir, "%s", dir);
-	if (dir == NULL || !pages_make()) {
+	if (dir == nullptr || !pages_make()) {
 		fprintf(stderr, "faults: no test/fault/.libs/inject.so here, or no room in %s; "
 		    "run it in the build tree\n", fault_dir);
 		return 99;
@@ -560,11 +561,11 @@ main(int argc, char **argv)
 	(void) unsetenv("LD_PRELOAD");
 	(void) signal(SIGPIPE, SIG_IGN);
 	for (size_t i = 0; i < sizeof subjects / sizeof subjects[0]; i++) {
-		if (want.subject == NULL || strcmp(want.subject, subjects[i]->name) == 0)
+		if (want.subject == nullptr || strcmp(want.subject, subjects[i]->name) == 0)
 			subject_run(subjects[i], &want, &passed, &failed);
 	}
 	printf("%u passed, %u failed\n", passed, failed);
-	if (getenv("KEEP") == NULL)
+	if (getenv("KEEP") == nullptr)
 		(void) remove_tree();
 	return failed > 0 || passed == 0;
 }

@@ -41,15 +41,13 @@ name_set(struct cpg_name *name, const char *group)
 }
 
 static void
-on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
+on_deliver(cpg_handle_t handle, const struct cpg_name *, uint32_t node, uint32_t,
     void *message, size_t len)
 {
 	struct program *program;
 	struct head head;
 	void *context;
 
-	(void) group;
-	(void) pid;
 	(void) cpg_context_get(handle, &context);
 	program = context;
 	if (len < sizeof head)
@@ -71,17 +69,13 @@ on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 }
 
 static void
-on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t member_count, const struct cpg_address *left, size_t left_count,
+on_config(cpg_handle_t handle, const struct cpg_name *, const struct cpg_address *,
+    size_t member_count, const struct cpg_address *, size_t,
     const struct cpg_address *joined, size_t joined_count)
 {
 	struct program *program;
 	void *context;
 
-	(void) group;
-	(void) members;
-	(void) left;
-	(void) left_count;
 	(void) cpg_context_get(handle, &context);
 	program = context;
 	program->members = (unsigned int) member_count;
@@ -92,11 +86,11 @@ on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_ad
 struct program *
 program_end(struct program *program)
 {
-	if (program == NULL)
-		return NULL;
+	if (program == nullptr)
+		return nullptr;
 	(void) cpg_finalize(program->handle);
 	free(program);
-	return NULL;
+	return nullptr;
 }
 
 /* Whether to try again after an error, which may mean that the daemon is not ready yet. */
@@ -148,7 +142,7 @@ program_join(unsigned int node, const char *group, int *ret_error)
 	cs_error_t error = CS_ERR_NO_MEMORY;
 
 	fault_step("joining %s at %u", group, node);
-	if (program != NULL) {
+	if (program != nullptr) {
 		program->node = node;
 		program->accepted = 1;
 		error = open_and_join(program, group, fault_now_ms() + TRY_MS);
@@ -157,7 +151,7 @@ program_join(unsigned int node, const char *group, int *ret_error)
 	if (error == CS_OK)
 		return program;
 	free(program);
-	return NULL;
+	return nullptr;
 }
 
 bool

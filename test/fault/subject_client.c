@@ -33,14 +33,11 @@ static struct {
 static bool send_parts(cpg_handle_t handle, unsigned int parts, size_t len);
 
 static void
-on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
+on_deliver(cpg_handle_t handle, const struct cpg_name *, uint32_t, uint32_t,
     void *message, size_t len)
 {
 	uint32_t number;
 
-	(void) group;
-	(void) node;
-	(void) pid;
 	if (len < sizeof number)
 		fault_fail("a message has only %zu bytes", len);
 	memcpy(&number, message, sizeof number);
@@ -57,17 +54,10 @@ on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 }
 
 static void
-on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t member_count, const struct cpg_address *left, size_t left_count,
-    const struct cpg_address *joined, size_t joined_count)
+on_config(cpg_handle_t, const struct cpg_name *, const struct cpg_address *,
+    size_t member_count, const struct cpg_address *, size_t,
+    const struct cpg_address *, size_t)
 {
-	(void) handle;
-	(void) group;
-	(void) members;
-	(void) left;
-	(void) left_count;
-	(void) joined;
-	(void) joined_count;
 	life.member = member_count > 0;
 }
 
@@ -104,7 +94,7 @@ send_parts(cpg_handle_t handle, unsigned int parts, size_t len)
 	do
 		error = cpg_mcast_joined(handle, CPG_TYPE_AGREED, iov, parts);
 	while ((error == CS_ERR_TRY_AGAIN || (error == CS_ERR_NO_MEMORY
-	    && fault_own->fired > 0)) && ++tries < TRIES_MAX && poll(NULL, 0, 1) == 0);
+	    && fault_own->fired > 0)) && ++tries < TRIES_MAX && poll(nullptr, 0, 1) == 0);
 	life.told |= error == CS_OK && tries > 0;
 	life.accepted += error == CS_OK;
 	return done("cpg_mcast_joined", error);
@@ -122,7 +112,7 @@ dispatch_until(cpg_handle_t handle, bool left)
 			    life.delivered, life.member);
 		if (!done("cpg_dispatch", cpg_dispatch(handle, CS_DISPATCH_ALL)))
 			return false;
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	}
 	return true;
 }
@@ -159,13 +149,13 @@ ask(cpg_handle_t handle, const struct cpg_name *name)
 	fault_step("asking");
 	(void) done("cpg_membership_get", cpg_membership_get(handle, &copy, members, &count));
 	if (done("cpg_iteration_initialize", cpg_iteration_initialize(handle,
-	    CPG_ITERATION_NAME_ONLY, NULL, &iteration))) {
+	    CPG_ITERATION_NAME_ONLY, nullptr, &iteration))) {
 		while (cpg_iteration_next(iteration, &entry) == CS_OK)
 			;
 		(void) cpg_iteration_finalize(iteration);
 	}
-	if (done("corosync_cfg_initialize", corosync_cfg_initialize(&cfg, NULL))) {
-		(void) done("corosync_cfg_nodes_get", corosync_cfg_nodes_get(cfg, NULL,
+	if (done("corosync_cfg_initialize", corosync_cfg_initialize(&cfg, nullptr))) {
+		(void) done("corosync_cfg_nodes_get", corosync_cfg_nodes_get(cfg, nullptr,
 		    NODES_MAX, &node_count, nodes));
 		(void) corosync_cfg_finalize(cfg);
 	}
@@ -182,7 +172,7 @@ live_on(cpg_handle_t handle)
 	do
 		error = cpg_join(handle, &name);
 	while (error == CS_ERR_TRY_AGAIN && fault_own->fired > 0 && ++tries < TRIES_MAX
-	    && poll(NULL, 0, 1) == 0);
+	    && poll(nullptr, 0, 1) == 0);
 	if (!done("cpg_join", error))
 		return false;
 	for (int i = 0; i < 3; i++)
@@ -230,9 +220,9 @@ begin(void)
 	cpg_handle_t handle;
 
 	daemons_configure(1);
-	daemon_start(1, NULL);
+	daemon_start(1, nullptr);
 	daemon_choose(1);
-	while (cpg_initialize(&handle, NULL) != CS_OK) {
+	while (cpg_initialize(&handle, nullptr) != CS_OK) {
 		if (fault_now_ms() > end_ms)
 			fault_fail("the daemon serves no client");
 		fault_sleep_ms(5);

@@ -25,7 +25,7 @@ static struct program *member[NODES + 1u];
 static bool
 lives(unsigned int node)
 {
-	return member[node] != NULL && !program_gone(member[node]);
+	return member[node] != nullptr && !program_gone(member[node]);
 }
 
 static unsigned int
@@ -122,7 +122,7 @@ come(unsigned int node)
 	while (!lives(node)) {
 		member[node] = program_end(member[node]);
 		if (!daemon_runs(node))
-			daemon_start(node, node == 1 ? fault_daemon : NULL);
+			daemon_start(node, node == 1 ? fault_daemon : nullptr);
 		member[node] = program_join(node, "ring", &error);
 		if (daemon_runs(node) && daemon_ended(node, 0, &status))
 			fault_fail("node %u ended with wait status 0x%x", node,
@@ -150,7 +150,7 @@ begin(void)
 {
 	daemons_configure(NODES);
 	for (unsigned int i = 1; i <= NODES; i++)
-		daemon_start(i, i == 1 ? fault_daemon : NULL);
+		daemon_start(i, i == 1 ? fault_daemon : nullptr);
 	settle();
 }
 
@@ -158,7 +158,7 @@ static void
 mark_all(void)
 {
 	for (unsigned int i = 1; i <= NODES; i++)
-		if (member[i] != NULL)
+		if (member[i] != nullptr)
 			program_mark(member[i]);
 }
 
@@ -237,7 +237,7 @@ first_comes(void)
 	uint64_t end_ms = fault_now_ms() + WAIT_MS;
 	int error = 0, status;
 
-	while (member[1] == NULL) {
+	while (member[1] == nullptr) {
 		if (daemon_ended(1, 2, &status)) {
 			daemon_end_judge(1, status);
 			return false;

@@ -27,14 +27,14 @@ settle(void)
 
 	if (!daemon_runs(1))
 		daemon_start(1, fault_daemon);
-	if (resident != NULL && program_gone(resident))
+	if (resident != nullptr && program_gone(resident))
 		resident = program_end(resident);
-	for (uint64_t end_ms = fault_now_ms() + WAIT_MS; resident == NULL;) {
+	for (uint64_t end_ms = fault_now_ms() + WAIT_MS; resident == nullptr;) {
 		resident = program_join(1, "resident", &error);
 		if (daemon_ended(1, 0, &status))
 			fault_fail("the daemon ended with wait status 0x%x",
 			    (unsigned int) status);
-		if (resident == NULL && fault_now_ms() > end_ms)
+		if (resident == nullptr && fault_now_ms() > end_ms)
 			fault_fail("the daemon does not serve: error %d", error);
 	}
 }

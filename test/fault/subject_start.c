@@ -39,9 +39,9 @@ served(int *ret_status)
 
 	while (fault_now_ms() < end_ms) {
 		if (daemon_ended(1, 2, ret_status))
-			return NULL;
+			return nullptr;
 		program = program_join(1, "start", &error);
-		if (program != NULL)
+		if (program != nullptr)
 			return program;
 		if (refused(error) && fault_now_ms() > relief_ms)
 			fault_disarm(fault_daemon);
@@ -61,7 +61,7 @@ run(const struct fault *fault)
 	fault_arm(fault_daemon, fault);
 	daemon_start(1, fault_daemon);
 	program = served(&status);
-	if (program == NULL) {
+	if (program == nullptr) {
 		daemon_end_judge(1, status);
 		return OUTCOME_ENDED;
 	}

@@ -38,7 +38,7 @@ dir_make(void)
 	(void) mkdir(dir, 0700);
 	(void) snprintf(path, sizeof path, "%s/ringid_127.0.0.1", dir);
 	out = fopen(path, "we");
-	if (out == NULL || fwrite(&foreign, sizeof foreign, 1, out) != 1 || fclose(out) != 0)
+	if (out == nullptr || fwrite(&foreign, sizeof foreign, 1, out) != 1 || fclose(out) != 0)
 		fault_fail("cannot write %s", path);
 }
 

@@ -33,11 +33,11 @@ visit_cfg(void)
 	cs_error_t error;
 
 	fault_step("asking cfg");
-	error = corosync_cfg_initialize(&handle, NULL);
+	error = corosync_cfg_initialize(&handle, nullptr);
 	must_fit("corosync_cfg_initialize", error);
 	if (error != CS_OK)
 		return error;
-	error = corosync_cfg_nodes_get(handle, NULL, NODES_MAX, &count, nodes);
+	error = corosync_cfg_nodes_get(handle, nullptr, NODES_MAX, &count, nodes);
 	must_fit("corosync_cfg_nodes_get", error);
 	(void) corosync_cfg_finalize(handle);
 	return error;
@@ -55,14 +55,14 @@ visit_lists(void)
 	cs_error_t error;
 
 	fault_step("asking for lists");
-	error = cpg_initialize(&handle, NULL);
+	error = cpg_initialize(&handle, nullptr);
 	must_fit("cpg_initialize", error);
 	if (error != CS_OK)
 		return error;
 	error = cpg_membership_get(handle, &name, members, &count);
 	must_fit("cpg_membership_get", error);
 	if (error == CS_OK)
-		error = cpg_iteration_initialize(handle, CPG_ITERATION_ALL, NULL, &iteration);
+		error = cpg_iteration_initialize(handle, CPG_ITERATION_ALL, nullptr, &iteration);
 	must_fit("cpg_iteration_initialize", error);
 	if (error == CS_OK) {
 		while (cpg_iteration_next(iteration, &entry) == CS_OK)
@@ -82,7 +82,7 @@ visit_group(unsigned int node)
 
 	program = program_join(node, "visitor", &error);
 	must_fit("joining", (cs_error_t) error);
-	if (program == NULL)
+	if (program == nullptr)
 		return (cs_error_t) error;
 	fault_step("sending messages of a short-lived client");
 	while ((sent < 3 || !program_has_all(program, program)) && !program_gone(program)) {

@@ -3,7 +3,6 @@
  */
 #ifndef FAULT_VISIT_H
 #define FAULT_VISIT_H
-#include <stdbool.h>
 
 /* Uses all services of the daemon as a short-lived client.  Returns false if the daemon ended
  * meanwhile, as it may.  Sets `*ret_told` if a call failed. */

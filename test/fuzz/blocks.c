@@ -45,10 +45,10 @@ blocks_malloc(size_t size)
 	if (idle[index].count > 0) {
 		block = idle[index].block[--idle[index].count];
 		/* a pointer here would hide a leak of this block */
-		idle[index].block[idle[index].count] = NULL;
+		idle[index].block[idle[index].count] = nullptr;
 	} else {
 		block = calloc(1, whole);
-		FUZZ_REQUIRE(block != NULL);
+		FUZZ_REQUIRE(block != nullptr);
 		__asan_poison_memory_region(block, whole);
 	}
 	__asan_unpoison_memory_region(block, size);
@@ -62,7 +62,7 @@ blocks_calloc(size_t count, size_t size)
 
 	FUZZ_REQUIRE(size == 0 || count <= SIZE_MAX / size);
 	block = blocks_malloc(count * size);
-	if (block != NULL)
+	if (block != nullptr)
 		memset(block, 0, count * size);
 	return block;
 }
@@ -71,7 +71,8 @@ void
 blocks_free(void *memory)
 {
 	/* The sanitizer reports an address that is not the beginning of a block. */
-	size_t whole = memory != NULL ? malloc_usable_size(memory) : 0, index = size_index(whole);
+	size_t whole = memory != nullptr ? malloc_usable_size(memory) : 0,
+	    index = size_index(whole);
 
 	if (whole < (size_t) 1 << LARGE_BYTES_LOG || index == SIZES) {
 		free(memory);

@@ -52,7 +52,7 @@ message_check(struct fuzz_cluster *cluster, struct fuzz_node *node,
 	node->last_starts[index] = starts;
 	node->last_number[index] = number;
 	expected = malloc(output->len);
-	FUZZ_CHECK(expected != NULL);
+	FUZZ_CHECK(expected != nullptr);
 	message_fill(expected, output->len, origin, starts, number);
 	FUZZ_CHECK(memcmp(expected, output->data, output->len) == 0);
 	free(expected);
@@ -94,7 +94,7 @@ frame_keep(struct fuzz_cluster *cluster, const uint8_t *data, size_t len)
 	frame = &cluster->kept[type][at];
 	free(frame->data);
 	frame->data = malloc(len);
-	FUZZ_CHECK(frame->data != NULL);
+	FUZZ_CHECK(frame->data != nullptr);
 	memcpy(frame->data, data, len);
 	frame->len = len;
 }
@@ -113,7 +113,7 @@ packet_send(struct fuzz_cluster *cluster, uint32_t to, const uint8_t *data, size
 	cluster->packet_count++;
 	*packet = (struct fuzz_packet) { .at_ns = cluster->now_ns + DELAY_NS, .node = to - 1,
 		.data = malloc(len), .len = len };
-	FUZZ_CHECK(packet->data != NULL);
+	FUZZ_CHECK(packet->data != nullptr);
 	memcpy(packet->data, data, len);
 }
 
@@ -183,7 +183,7 @@ fuzz_cluster_new(uint64_t seed, bool genuine, bool keeps)
 {
 	struct fuzz_cluster *cluster = malloc(sizeof *cluster);
 
-	FUZZ_CHECK(cluster != NULL);
+	FUZZ_CHECK(cluster != nullptr);
 	memset(cluster, 0, offsetof(struct fuzz_cluster, packet));
 	cluster->prng.state = seed;
 	cluster->genuine = genuine;
@@ -216,7 +216,7 @@ fuzz_cluster_free(struct fuzz_cluster *cluster)
 			free(cluster->kept[type][i].data);
 	}
 	free(cluster);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -236,7 +236,7 @@ fuzz_node_start(struct fuzz_cluster *cluster, size_t index)
 		.peers = peers,
 	};
 
-	FUZZ_CHECK(node->totem == NULL);
+	FUZZ_CHECK(node->totem == nullptr);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		if (i != index)
 			peers[config.peer_count++] = node_id(i);
@@ -266,7 +266,7 @@ fuzz_node_kill(struct fuzz_cluster *cluster, size_t index)
 {
 	struct fuzz_node *node = &cluster->node[index];
 
-	if (node->totem == NULL)
+	if (node->totem == nullptr)
 		return;
 	node_account(node);
 	node->totem = totem_free(node->totem);
@@ -283,7 +283,7 @@ fuzz_refused(struct fuzz_cluster *cluster, size_t index, size_t other)
 {
 	struct fuzz_node *node = &cluster->node[index];
 
-	if (node->totem == NULL || index == other)
+	if (node->totem == nullptr || index == other)
 		return;
 	totem_refused(node->totem, cluster->now_ns, node_id(other), 0);
 	node_settle_down(cluster, node);
@@ -294,7 +294,7 @@ fuzz_leave(struct fuzz_cluster *cluster, size_t index)
 {
 	struct fuzz_node *node = &cluster->node[index];
 
-	if (node->totem == NULL)
+	if (node->totem == nullptr)
 		return;
 	totem_leave(node->totem, cluster->now_ns);
 	node_settle_down(cluster, node);
@@ -305,7 +305,7 @@ fuzz_brake(struct fuzz_cluster *cluster, size_t index, bool on)
 {
 	struct fuzz_node *node = &cluster->node[index];
 
-	if (node->totem == NULL)
+	if (node->totem == nullptr)
 		return;
 	totem_brake(node->totem, cluster->now_ns, on);
 	node_settle_down(cluster, node);
@@ -316,7 +316,7 @@ fuzz_allow(struct fuzz_cluster *cluster, size_t index, bool on)
 {
 	static const uint32_t ids[FUZZ_NODES_MAX] = { 1, 2, 3, 4, 5 };
 
-	if (cluster->node[index].totem != NULL)
+	if (cluster->node[index].totem != nullptr)
 		totem_spare_set(cluster->node[index].totem, ids, on ? cluster->node_count : 0);
 }
 
@@ -326,7 +326,7 @@ fuzz_bypass(struct fuzz_cluster *cluster, size_t index, size_t steps)
 	const size_t next = (index + 1) % cluster->node_count;
 	const struct totem *totem = cluster->node[next].totem;
 
-	if (totem == NULL || totem_bypass(totem).state != TOTEM_BYPASS_READY)
+	if (totem == nullptr || totem_bypass(totem).state != TOTEM_BYPASS_READY)
 		return false;
 	cluster->node[index].deaf = true;
 	fuzz_submit(cluster, next, 3000);
@@ -348,11 +348,11 @@ fuzz_submit(struct fuzz_cluster *cluster, size_t index, size_t len_max)
 	    prng_below(&cluster->prng, 4) == 0 ? TOTEM_SAFE : TOTEM_AGREED;
 	uint8_t *data = malloc(len);
 
-	FUZZ_CHECK(data != NULL);
-	if (node->totem != NULL) {
+	FUZZ_CHECK(data != nullptr);
+	if (node->totem != nullptr) {
 		message_fill(data, len, node_id(index), node->starts, node->submitted + 1);
 		if (totem_submit_parts(node->totem, cluster->now_ns, TOTEM_QUEUE_APP, guarantee,
-		    &(struct totem_part) { data, len }, 1, NULL) == 0)
+		    &(struct totem_part) { data, len }, 1, nullptr) == 0)
 			node->submitted++;
 		node_settle_down(cluster, node);
 	}
@@ -369,11 +369,11 @@ feed_block(struct fuzz_cluster *cluster, size_t index, const uint8_t *block, siz
 	const struct totem_stats *stats;
 	enum totem_drop drop;
 
-	if (node->totem == NULL || totem_state(node->totem) == TOTEM_IDLE)
+	if (node->totem == nullptr || totem_state(node->totem) == TOTEM_IDLE)
 		return TOTEM_DROP_STATE;
 	stats = totem_stats(node->totem);
 	memcpy(before, stats->dropped, sizeof before);
-	drop = totem_datagram(node->totem, cluster->now_ns, block, len, NULL);
+	drop = totem_datagram(node->totem, cluster->now_ns, block, len, nullptr);
 	FUZZ_CHECK(drop <= TOTEM_DROP_COUNT);
 	for (size_t i = 0; i < TOTEM_DROP_COUNT; i++)
 		FUZZ_CHECK(stats->dropped[i] == before[i] + (drop == (enum totem_drop) i));
@@ -389,7 +389,7 @@ fuzz_feed(struct fuzz_cluster *cluster, size_t index, const uint8_t *data, size_
 	uint8_t *block = malloc(len > 0 ? len : 1);
 	enum totem_drop drop;
 
-	FUZZ_CHECK(block != NULL);
+	FUZZ_CHECK(block != nullptr);
 	if (len > 0)
 		memcpy(block, data, len);
 	drop = feed_block(cluster, index, block, len);
@@ -421,7 +421,7 @@ fuzz_step(struct fuzz_cluster *cluster)
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		struct totem *totem = cluster->node[i].totem;
 
-		if (totem != NULL && totem_deadline(totem) < next_ns)
+		if (totem != nullptr && totem_deadline(totem) < next_ns)
 			next_ns = totem_deadline(totem);
 	}
 	/* Let some time pass in each step, so that a run of steps ends. */
@@ -430,7 +430,7 @@ fuzz_step(struct fuzz_cluster *cluster)
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		struct fuzz_node *node = &cluster->node[i];
 
-		if (node->totem == NULL)
+		if (node->totem == nullptr)
 			continue;
 		totem_settle(node->totem, cluster->now_ns);
 		node_settle_down(cluster, node);
@@ -452,19 +452,19 @@ fuzz_kept(struct fuzz_cluster *cluster)
 		if (count > 0)
 			return &cluster->kept[type][prng_below(&cluster->prng, count)];
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool
 fuzz_together(const struct fuzz_cluster *cluster)
 {
-	struct totem_ring_id first = { 0 }, ring;
+	struct totem_ring_id first = {}, ring;
 	size_t count;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct totem *totem = cluster->node[i].totem;
 
-		if (totem == NULL || totem_state(totem) != TOTEM_OPERATIONAL)
+		if (totem == nullptr || totem_state(totem) != TOTEM_OPERATIONAL)
 			return false;
 		ring = totem_ring(totem);
 		if (i == 0)

@@ -8,7 +8,6 @@
  */
 #ifndef FUZZ_CLUSTER_H
 #define FUZZ_CLUSTER_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -24,7 +23,7 @@
 #define SEC_NS			UINT64_C(1000000000)
 
 /* Prints the failed expression and its place, and ends the process with a failure. */
-_Noreturn void fuzz_fail(const char *expression, const char *file, int line);
+[[noreturn]] void fuzz_fail(const char *expression, const char *file, int line);
 #define FUZZ_CHECK(expression) \
 	((expression) ? (void) 0 : fuzz_fail(#expression, __FILE__, __LINE__))
 

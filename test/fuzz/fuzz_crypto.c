@@ -17,8 +17,8 @@
 int
 main(int argc, char **argv)
 {
-	unsigned long count = argc > 1 ? strtoul(argv[1], NULL, 10) : COUNT_DEFAULT;
-	struct prng prng = { .state = argc > 2 ? strtoul(argv[2], NULL, 10) : 1 };
+	unsigned long count = argc > 1 ? strtoul(argv[1], nullptr, 10) : COUNT_DEFAULT;
+	struct prng prng = { .state = argc > 2 ? strtoul(argv[2], nullptr, 10) : 1 };
 	uint8_t input[300];
 
 	for (unsigned long i = 0; i < count; i++) {

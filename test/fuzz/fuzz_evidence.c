@@ -39,9 +39,8 @@ lives_path(const struct recorder_config *config, unsigned int number, char path[
 }
 
 int
-lives_sync(const struct recorder_config *config)
+lives_sync(const struct recorder_config *)
 {
-	(void) config;
 	return 0;
 }
 
@@ -50,7 +49,7 @@ file_put(const char *path, const void *data, size_t len)
 {
 	int fd;
 
-	for (const char *at = path; (at = strchr(at + 1, '/')) != NULL;) {
+	for (const char *at = path; (at = strchr(at + 1, '/')) != nullptr;) {
 		char dir[64];
 
 		(void) snprintf(dir, sizeof dir, "%.*s", (int) (at - path), path);
@@ -140,8 +139,8 @@ past_says(int fd, const char *words)
 
 	if (record_past_read(fd, &past))
 		record_past_tell(&past, true, &text);
-	cs_assert(!text.cut && strchr(text.str, '\n') == NULL);
-	return strstr(text.str, words) != NULL;
+	cs_assert(!text.cut && strchr(text.str, '\n') == nullptr);
+	return strstr(text.str, words) != nullptr;
 }
 
 /* The rings go round several times, also between two syncs.  Returns the file. */
@@ -219,12 +218,12 @@ entry_remove(const char *path, const struct stat *st, int type, struct FTW *plac
 int
 main(int argc, char **argv)
 {
-	const uint64_t seeds = argc > 1 ? strtoull(argv[1], NULL, 10) : 300;
-	const uint64_t first = argc > 2 ? strtoull(argv[2], NULL, 10) : 0;
+	const uint64_t seeds = argc > 1 ? strtoull(argv[1], nullptr, 10) : 300;
+	const uint64_t first = argc > 2 ? strtoull(argv[2], nullptr, 10) : 0;
 	char dir[] = "/tmp/evidence.XXXXXX";
 	int fd;
 
-	FUZZ_REQUIRE(mkdtemp(dir) != NULL && chdir(dir) == 0);
+	FUZZ_REQUIRE(mkdtemp(dir) != nullptr && chdir(dir) == 0);
 	counters_check();
 	verdicts_check();
 	fd = history_check();

@@ -33,7 +33,7 @@ is_common(uint8_t type)
 bool
 fuzz_take_flying(struct fuzz_cluster *cluster, uint8_t type, struct fuzz_forged *forged)
 {
-	const struct fuzz_packet *found = NULL;
+	const struct fuzz_packet *found = nullptr;
 
 	for (size_t i = 0; i < FLYING_LOOKS && cluster->packet_count > 0; i++) {
 		size_t at = cluster->packet_head
@@ -42,10 +42,10 @@ fuzz_take_flying(struct fuzz_cluster *cluster, uint8_t type, struct fuzz_forged 
 
 		if (type != 0 && packet->data[5] != type)
 			continue;
-		if (found == NULL || is_common(found->data[5]))
+		if (found == nullptr || is_common(found->data[5]))
 			found = packet;
 	}
-	if (found == NULL)
+	if (found == nullptr)
 		return false;
 	memcpy(forged->data, found->data, found->len);
 	forged->len = found->len;

@@ -37,7 +37,7 @@ static struct fuzz_forged forged;
 
 static uint64_t total_fed, total_accepted, total_bypasses, total_dropped[TOTEM_DROP_COUNT];
 
-_Noreturn void
+[[noreturn]] void
 fuzz_fail(const char *expression, const char *file, int line)
 {
 	fprintf(stderr, "%s:%d: seed %llu: %s\nlast forged datagram (%zu bytes):", file, line,
@@ -103,7 +103,7 @@ mutate_once(struct fuzz_cluster *cluster, size_t from)
 		break;
 	default:	/* the tail of another frame */
 		other = fuzz_kept(cluster);
-		if (other == NULL || other->len <= from)
+		if (other == nullptr || other->len <= from)
 			break;
 		at = from + (size_t) prng_below(prng, other->len - from);
 		if (at > frame_len)
@@ -119,7 +119,7 @@ take_kept(struct fuzz_cluster *cluster)
 {
 	const struct fuzz_frame *kept = fuzz_kept(cluster);
 
-	if (kept == NULL)
+	if (kept == nullptr)
 		return false;
 	memcpy(frame, kept->data, kept->len);
 	frame_len = kept->len;
@@ -304,7 +304,7 @@ totals_add(const struct fuzz_cluster *cluster)
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct fuzz_node *node = &cluster->node[i];
 
-		if (node->totem == NULL)
+		if (node->totem == nullptr)
 			continue;
 		total_fed += node->fed;
 		total_accepted += node->accepted;
@@ -374,8 +374,8 @@ totals_print(uint64_t first, uint64_t count)
 int
 main(int argc, char **argv)
 {
-	uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : SEEDS;
+	uint64_t first = argc > 1 ? strtoull(argv[1], nullptr, 10) : 1;
+	uint64_t count = argc > 2 ? strtoull(argv[2], nullptr, 10) : SEEDS;
 
 	for (uint64_t i = 0; i < count; i++) {
 		/* A report of the sanitizer does not contain the seed, so print it first. */

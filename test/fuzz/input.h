@@ -6,7 +6,6 @@
  */
 #ifndef FUZZ_INPUT_H
 #define FUZZ_INPUT_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -40,7 +39,7 @@ input_block(struct input *in, size_t want, size_t *ret_len)
 	size_t len = want < in->left ? want : in->left;
 	uint8_t *block = malloc(len > 0 ? len : 1);
 
-	FUZZ_REQUIRE(block != NULL);
+	FUZZ_REQUIRE(block != nullptr);
 	if (len > 0)
 		memcpy(block, in->at, len);
 	in->at += len;
@@ -60,7 +59,7 @@ input_changed(struct input *in, const void *message, size_t *len)
 
 	*len = (what & 16) != 0 ? old_len + amount : old_len - amount % (old_len + 1);
 	block = calloc(*len > 0 ? *len : 1, 1);
-	FUZZ_REQUIRE(block != NULL);
+	FUZZ_REQUIRE(block != nullptr);
 	memcpy(block, message, *len < old_len ? *len : old_len);
 	for (size_t at = old_len; at < *len; at++)
 		block[at] = (uint8_t) input_number(in, 1);

@@ -23,7 +23,7 @@ replay_file(const char *path)
 	FILE *file = fopen(path, "rbe");
 	size_t len;
 
-	if (data == NULL || file == NULL) {
+	if (data == nullptr || file == nullptr) {
 		perror(path);
 		free(data);
 		return false;
@@ -31,10 +31,10 @@ replay_file(const char *path)
 	len = fread(data, 1, FILE_BYTES_MAX, file);
 	(void) fclose(file);
 	exact = malloc(len > 0 ? len : 1);
-	FUZZ_REQUIRE(exact != NULL);
+	FUZZ_REQUIRE(exact != nullptr);
 	memcpy(exact, data, len);
 	free(data);
-	if (getenv("REPLAY_VERBOSE") != NULL)
+	if (getenv("REPLAY_VERBOSE") != nullptr)
 		fprintf(stderr, "%s\n", path);
 	(void) LLVMFuzzerTestOneInput(exact, len);
 	free(exact);
@@ -50,9 +50,9 @@ replay(const char *path)
 	char name[4096];
 	bool ok = true;
 
-	if (dir == NULL)
+	if (dir == nullptr)
 		return replay_file(path);
-	while ((entry = readdir(dir)) != NULL) {
+	while ((entry = readdir(dir)) != nullptr) {
 		if (entry->d_name[0] == '.')
 			continue;
 		(void) snprintf(name, sizeof name, "%s/%s", path, entry->d_name);

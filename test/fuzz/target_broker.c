@@ -19,7 +19,7 @@ void *
 resize(void *memory, size_t size)
 {
 	memory = realloc(memory, size);
-	FUZZ_REQUIRE(memory != NULL);
+	FUZZ_REQUIRE(memory != nullptr);
 	return memory;
 }
 
@@ -31,9 +31,9 @@ state_move(char **ret_snapshot)
 	static size_t size;
 	static FILE *file;
 
-	if (file == NULL)
+	if (file == nullptr)
 		file = open_memstream(&bytes, &size);
-	FUZZ_REQUIRE(file != NULL && fseek(file, 0, SEEK_SET) == 0 && queues_save(file));
+	FUZZ_REQUIRE(file != nullptr && fseek(file, 0, SEEK_SET) == 0 && queues_save(file));
 	queues_clear();
 	*ret_snapshot = bytes;
 	return size;

@@ -51,9 +51,8 @@ shell_keys_set(struct shell *shell, const struct net_keys *keys)
 }
 
 struct links *
-shell_links(struct shell *shell)
+shell_links(struct shell *)
 {
-	(void) shell;
 	abort();
 }
 
@@ -82,8 +81,8 @@ reports_check(const struct config_reports *reports)
 	for (size_t i = 0; i < reports->count; i++) {
 		const char *line = reports->report[i].text;
 
-		FUZZ_REQUIRE(memchr(line, '\0', CONFIG_REPORT_BYTES_MAX) != NULL);
-		FUZZ_REQUIRE(strchr(line, '\n') == NULL);
+		FUZZ_REQUIRE(memchr(line, '\0', CONFIG_REPORT_BYTES_MAX) != nullptr);
+		FUZZ_REQUIRE(strchr(line, '\n') == nullptr);
 	}
 	FUZZ_REQUIRE(fuzzed.config.node_count <= CONFIG_NODES_MAX);
 	for (size_t i = 1; i < fuzzed.config.node_count && reports->error_count == 0; i++)
@@ -91,11 +90,10 @@ reports_check(const struct config_reports *reports)
 }
 
 static int
-item_compare(void *host, const struct config_item *item)
+item_compare(void *, const struct config_item *item)
 {
 	static struct config_change change;
 
-	(void) host;
 	(void) snprintf(change.key, sizeof change.key, "%s", item->key);
 	(void) snprintf(change.before, sizeof change.before, "%s",
 	    item->width == CONFIG_STRING ? item->text : "1");
@@ -109,7 +107,7 @@ keys_make(const struct config *of, const char *text, size_t len)
 {
 	struct kv *keys = kv_new(KV_CLIENT_BYTES_MAX);
 
-	FUZZ_REQUIRE(keys != NULL);
+	FUZZ_REQUIRE(keys != nullptr);
 	return daemon_keys_of_file(keys, of, text, len) == 0 ? keys : kv_free(keys);
 }
 
@@ -126,7 +124,7 @@ list_check(struct reload_file *file, struct kv *keys)
 
 	reload_key_tell(&daemon, file, &told, &print);
 	list = reload_list_make(&file->config, keys, print.str);
-	FUZZ_REQUIRE(common != NULL && list != NULL);
+	FUZZ_REQUIRE(common != nullptr && list != nullptr);
 	while (common[at] != '\0' && strncmp(list + at, line, strlen(line)) != 0)
 		at += strcspn(common + at, "\n") + 1;
 	FUZZ_REQUIRE(strlen(list) == strlen(common) + strlen(line) && memcmp(list, common, at) == 0
@@ -154,7 +152,7 @@ reloads_check(const char *text, size_t len)
 {
 	struct kv *keys = keys_make(&fuzzed.config, text, len);
 
-	if (keys == NULL)
+	if (keys == nullptr)
 		return;
 	list_check(&fuzzed, keys);
 	other.keys = keys_make(&other.config, OTHER_TEXT, strlen(OTHER_TEXT));
@@ -173,7 +171,7 @@ is_ascii(const char *text, size_t len)
 			return false;
 	}
 	/* A single line may be a comment, which can have zero bytes. */
-	return len > 0 && memchr(text, '\n', len) != NULL && len <= WIDE_TEXT_MAX;
+	return len > 0 && memchr(text, '\n', len) != nullptr && len <= WIDE_TEXT_MAX;
 }
 
 static void
@@ -181,7 +179,7 @@ wide_check(const char *text, size_t len, struct config_reports *reports)
 {
 	char *wide = malloc(len * 2);
 
-	FUZZ_REQUIRE(wide != NULL);
+	FUZZ_REQUIRE(wide != nullptr);
 	for (size_t i = 0; i < len; i++) {
 		wide[i * 2] = text[i];
 		wide[i * 2 + 1] = '\0';
@@ -199,7 +197,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct input in = { .at = data, .left = len };
 	char *text;
 
-	if (reports.report == NULL) {
+	if (reports.report == nullptr) {
 		FUZZ_REQUIRE(config_reports_init(&reports) == 0);
 		read_text(OTHER_TEXT, strlen(OTHER_TEXT), &reports);
 		FUZZ_REQUIRE(reports.error_count == 0);
@@ -209,7 +207,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	read_text(text, len, &reports);
 	reports_check(&reports);
 	if (reports.error_count == 0) {
-		FUZZ_REQUIRE(config_items(&fuzzed.config, text, len, item_compare, NULL) == 0);
+		FUZZ_REQUIRE(config_items(&fuzzed.config, text, len, item_compare, nullptr) == 0);
 		reloads_check(text, len);
 	}
 	if (reports.error_count == 0) {

@@ -14,10 +14,8 @@
 #define CONNS_MAX	12u
 
 static void
-on_events(struct world *world, struct world_conn *conn, enum world_moment moment)
+on_events(struct world *, struct world_conn *conn, enum world_moment)
 {
-	(void) world;
-	(void) moment;
 	world_events_drop(conn);
 	conn->answered = false;
 }
@@ -57,7 +55,7 @@ client(struct world *world, struct input *in, uint32_t what)
 	if (conn->mock.closed) {
 		world_close(world, conn);
 	} else if ((what & 8) != 0) {
-		(void) world_record(world, conn, what >> 4, data, len, NULL, 0);
+		(void) world_record(world, conn, what >> 4, data, len, nullptr, 0);
 	} else if (world->nodes[conn->node].mock.active) {
 		world->moment = WORLD_MESSAGE;
 		(void) world_call(world, conn, what >> 4, data, len);
@@ -87,9 +85,9 @@ member(struct world *world, struct input *in, uint32_t node)
 static void
 change(struct world *world, struct input *in, uint32_t node)
 {
-	uint32_t groups = input_number(in, 1), group[WORLD_NODES] = { 0 };
+	uint32_t groups = input_number(in, 1), group[WORLD_NODES] = {};
 
-	if ((groups & 0x80) != 0 && world->nodes[node].mock.engine != NULL) {
+	if ((groups & 0x80) != 0 && world->nodes[node].mock.engine != nullptr) {
 		world_crash(world, node);
 		world_restart(world, node);
 	}
@@ -135,7 +133,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	struct input in = { .at = data, .left = len };
 	struct world *world = world_new(NODES, input_number(&in, 1));
-	const uint32_t together[WORLD_NODES] = { 0 };
+	const uint32_t together[WORLD_NODES] = {};
 
 	world->on_events = on_events;
 	world_rings(world, together, false);

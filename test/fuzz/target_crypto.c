@@ -38,7 +38,7 @@ node_new(uint32_t node_id, uint8_t key_number)
 	const struct crypto_config config = {
 		.cipher = CRYPTO_AES128_GCM, .key = key, .key_len = sizeof key, .node_id = node_id,
 	};
-	struct crypto *crypto = NULL;
+	struct crypto *crypto = nullptr;
 
 	FUZZ_REQUIRE(crypto_new(&config, &crypto) == 0);
 	return crypto;
@@ -52,7 +52,7 @@ datagram_give(struct crypto *to, const uint8_t *data, size_t len, struct crypto_
 	uint8_t *copy = malloc(len > 0 ? len : 1);
 	enum crypto_verdict verdict;
 
-	FUZZ_REQUIRE(copy != NULL);
+	FUZZ_REQUIRE(copy != nullptr);
 	if (len > 0)
 		memcpy(copy, data, len);
 	verdict = crypto_open(to, copy, len, opened);
@@ -141,24 +141,20 @@ hello_give(const uint8_t *bytes, size_t len)
 
 /* These two replace batch.c, so that nothing is sent. */
 void
-batch_flush(struct net *link)
+batch_flush(struct net *)
 {
-	(void) link;
 }
 
 void
-batch_send_now(struct net *link, const struct net_address *to, const uint8_t *data, size_t len)
+batch_send_now(struct net *, const struct net_address *, const uint8_t *data, size_t len)
 {
-	(void) link;
-	(void) to;
 	FUZZ_REQUIRE(crypto_is_sealed(data, len));
 }
 
 void
-batch_send_via(struct net *link, const struct net_socket *via, const struct net_address *to,
+batch_send_via(struct net *link, const struct net_socket *, const struct net_address *to,
     const uint8_t *data, size_t len)
 {
-	(void) via;
 	batch_send_now(link, to, data, len);
 }
 
@@ -186,10 +182,10 @@ change_give(struct input in)
 	is_clear = (own == 0 || other == 0) && !crypto_is_sealed(copy, len);
 	opened = seal_open(&link, copy, &len, &link.local, &counts);
 	if (accepts)
-		FUZZ_REQUIRE(opened != NULL && len == sizeof plain
+		FUZZ_REQUIRE(opened != nullptr && len == sizeof plain
 		    && memcmp(opened, plain, len) == 0);
 	else
-		FUZZ_REQUIRE(opened == (is_clear ? copy : NULL));
+		FUZZ_REQUIRE(opened == (is_clear ? copy : nullptr));
 	free(copy);
 }
 
@@ -202,7 +198,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	uint32_t what = input_number(&in, 1);
 	struct datagram *datagram = &net.kept[what / 8 % KEPT];
 
-	if (net.a == NULL) {
+	if (net.a == nullptr) {
 		net.a = node_new(1, 0);
 		net.b = node_new(2, 0);
 		meet(net.a, net.b);

@@ -41,7 +41,7 @@ take(struct ipc_ring *ring, struct input *in, uint32_t what)
 	if ((what & 0x10) != 0)
 		scribble(ring, in);
 	copy = malloc(record.len > 0 ? record.len : 1);
-	FUZZ_REQUIRE(copy != NULL);
+	FUZZ_REQUIRE(copy != nullptr);
 	ipc_ring_read(ring, &record, 0, copy, record.len);
 	free(copy);
 	if ((what & 0x20) != 0)
@@ -77,7 +77,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct ipc_ring ring = { .shared = shared, .size = SIZE };
 
 	ring.data = calloc(1, SIZE);
-	FUZZ_REQUIRE(shared != NULL && ring.data != NULL);
+	FUZZ_REQUIRE(shared != nullptr && ring.data != nullptr);
 	ring.at = shared->head = shared->tail = ring.base = shared->base =
 	    input_number(&in, 4) & ~7u;
 	while (in.left > 0) {

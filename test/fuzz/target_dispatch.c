@@ -85,8 +85,8 @@ static struct world *
 cluster_new(void)
 {
 	struct world *world = world_new(NODES, 1);
-	const uint32_t together[WORLD_NODES] = { 0 };
-	const struct cpg_wire_open flags = { 0 };
+	const uint32_t together[WORLD_NODES] = {};
+	const struct cpg_wire_open flags = {};
 	const struct cpg_wire_name name = world_name("a");
 
 	world_rings(world, together, false);
@@ -125,7 +125,7 @@ parts_deliver(struct engines *set, struct input *in, uint32_t origin, size_t len
 	const uint32_t sizes = input_number(in, 4);
 	struct totem_part parts[TOTEM_PARTS_MAX];
 	struct input rest = { message, len };
-	struct totem_output output = { .data = count == 0 ? message : NULL, .len = len,
+	struct totem_output output = { .data = count == 0 ? message : nullptr, .len = len,
 	    .parts = parts, .part_count = count, .origin = origin };
 
 	for (size_t i = 0; i < count; i++)
@@ -176,13 +176,13 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct engines set = { .config = { .config = &config, .log = on_log, .ready = on_ready } };
 	bool changed = false;
 
-	if (cut == NULL) {
+	if (cut == nullptr) {
 		cut = cluster_new();
 		whole = cluster_new();
 	}
 	host.instance = cut->nodes[0].mock.engine;
 	/* The barrier has no engines, because the cluster has synchronised the cpg engine. */
-	sync_init(&set.sync, NULL, 0);
+	sync_init(&set.sync, nullptr, 0);
 	engines_configuration(&set, &ring);
 	set.host[set.count++] = &host;
 	for (size_t i = 0; i < MESSAGES_MAX && in.left > 0; i++) {

@@ -33,7 +33,7 @@ frame_send(const struct totem_output *output, uint64_t now_ns)
 		struct event *event = &flying[flying_count++];
 
 		FUZZ_REQUIRE(flying_count < FLYING_MAX);
-		*event = (struct event) { now_ns + 100000, output->to[i] - 1, output->len, { 0 } };
+		*event = (struct event) { now_ns + 100000, output->to[i] - 1, output->len, {} };
 		memcpy(event->frame, output->data, output->len);
 	}
 }
@@ -65,7 +65,7 @@ outputs_take(struct totem *totem, uint64_t now_ns)
 		totem_app_open(totem, now_ns);
 		outputs_take(totem, now_ns);
 		(void) totem_submit_parts(totem, now_ns, TOTEM_QUEUE_APP, TOTEM_AGREED,
-		    &(struct totem_part) { "message", 7 }, 1, NULL);
+		    &(struct totem_part) { "message", 7 }, 1, nullptr);
 		outputs_take(totem, now_ns);
 	}
 }
@@ -91,7 +91,7 @@ static void
 feed(struct totem *totem, uint64_t now_ns, const uint8_t *frame, size_t len)
 {
 	if (len > 0) {
-		(void) totem_datagram(totem, now_ns, frame, len, NULL);
+		(void) totem_datagram(totem, now_ns, frame, len, nullptr);
 		outputs_take(totem, now_ns);
 		totem_settle(totem, now_ns);
 	} else {
@@ -104,18 +104,18 @@ static void
 record(void)
 {
 	struct totem *totem[NODES];
-	size_t count[NODES] = { 0 }, next = 0;
+	size_t count[NODES] = {}, next = 0;
 	uint64_t now_ns = START_NS;
 
 	for (uint32_t i = 0; i < NODES; i++)
-		totem[i] = node_start(i, NULL);
+		totem[i] = node_start(i, nullptr);
 	for (size_t turn = 0; count[0] < EVENTS || count[1] < EVENTS || count[2] < EVENTS; turn++) {
 		struct event event = { .at_ns = UINT64_MAX };
 
 		FUZZ_REQUIRE(turn < FLYING_MAX);
 		for (uint32_t i = 0; i < NODES; i++)
 			if (totem_deadline(totem[i]) < event.at_ns)
-				event = (struct event) { totem_deadline(totem[i]), i, 0, { 0 } };
+				event = (struct event) { totem_deadline(totem[i]), i, 0, {} };
 		if (next < flying_count && flying[next].at_ns <= event.at_ns)
 			event = flying[next++];
 		now_ns = event.at_ns = event.at_ns > now_ns ? event.at_ns : now_ns;

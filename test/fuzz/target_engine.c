@@ -69,7 +69,7 @@ multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec 
 		return -EAGAIN;
 	for (size_t i = 0; i < count; i++)
 		len += iov[i].iov_len;
-	FUZZ_REQUIRE(len > 0 && (at = malloc(len)) != NULL);
+	FUZZ_REQUIRE(len > 0 && (at = malloc(len)) != nullptr);
 	world.sent[world.sent_count].data = at;
 	world.sent[world.sent_count++].len = len;
 	for (size_t i = 0; i < count; i++)
@@ -183,7 +183,7 @@ sent_deliver(void)
 static bool
 is_cfg(void)
 {
-	return engine->config_was_read != NULL;
+	return engine->config_was_read != nullptr;
 }
 
 /* Makes a call of the right length, with small numbers or for a quorum device, and changes it. */
@@ -313,7 +313,7 @@ ring_change(size_t member_count)
 		{ .rep = 1, .seq = world.ring.ring.seq + 1 }, world.member, member_count };
 	world.delivered_count = world.sent_count;
 	engine->confchg(mock.engine, &world.ring);
-	if (engine->sync_process != NULL) {
+	if (engine->sync_process != nullptr) {
 		mock.peers_are_done = false;
 		sync_begin();
 		sent_deliver();
@@ -321,7 +321,7 @@ ring_change(size_t member_count)
 		FUZZ_REQUIRE(engine->sync_process(mock.engine) == 0);
 		sent_deliver();
 	}
-	if (engine->sync_activate != NULL) {
+	if (engine->sync_activate != nullptr) {
 		engine->sync_activate(mock.engine);
 		engine->quorum(mock.engine, &mock.quorum);
 	}
@@ -334,7 +334,8 @@ file_read(uint32_t what)
 	static const char *const lists[] = { LIST("10.0.0.2", "1"), LIST("10.0.0.2", "2"),
 		LIST("198.51.100.2", "2"), LIST("10.0.0.2", "2") CS_LIST_KEY_PRINT " 1\n" };
 	const struct cs_config_file file = { sizeof file, what % 8 == 7 ? -EINVAL : 0, "wrong",
-		lists[what % 4], what % 4 == 3, false, (what & 8) != 0 ? "totem.transport" : NULL,
+		lists[what % 4], what % 4 == 3, false,
+		(what & 8) != 0 ? "totem.transport" : nullptr,
 		(what & 16) != 0, (what & 32) != 0 };
 
 	mock.reads = false;

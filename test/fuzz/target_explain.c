@@ -53,7 +53,7 @@ bool fplay_is_written(const struct fplay_file *file) { return false; }
 const struct cs_record_site *
 fplay_file_site(const struct fplay_file *file, size_t number)
 {
-	return number == 1 ? &sites[COUNT(sites) - 1 - file->what / 128] : NULL;
+	return number == 1 ? &sites[COUNT(sites) - 1 - file->what / 128] : nullptr;
 }
 
 const char *
@@ -138,10 +138,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	} while (++merge.count < FILES && in.left > 0);
 	memset(&story, 0, sizeof story);
 	FUZZ_REQUIRE(story_make(&story, &merge) == 0);
-	for (const struct incident *one = story.incidents; one != NULL; one = one->next) {
+	for (const struct incident *one = story.incidents; one != nullptr; one = one->next) {
 		json_object *object = story_json(&story, one);
 
-		FUZZ_REQUIRE(json_object_object_get(object, "title") != NULL);
+		FUZZ_REQUIRE(json_object_object_get(object, "title") != nullptr);
 		(void) json_object_put(object);
 		if (story_is_harmless(&story, one))
 			story_pauses_add(&story, one, &pauses);

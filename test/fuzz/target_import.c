@@ -15,10 +15,10 @@ answer_check(FILE *answer)
 	static char said[16384];
 	static struct node node = { .host = { "host" }, .next = 1, .label = "host" };
 	FILE *const real_err = stderr, *memory = fmemopen(said, sizeof said, "w");
-	struct fplay_merge merge = { 0 };
+	struct fplay_merge merge = {};
 	long len;
 
-	FUZZ_REQUIRE(memory != NULL);
+	FUZZ_REQUIRE(memory != nullptr);
 	node.records = node.errors = answer;
 	stderr = memory;
 	answer_take(&merge, &node);
@@ -39,13 +39,13 @@ nodes_check(int fd)
 
 	(void) snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
 	why = nodes_read(&c, path);
-	FUZZ_REQUIRE(why != NULL ? why[0] != '\0' : c.count >= 1 && c.count <= NODES_MAX);
+	FUZZ_REQUIRE(why != nullptr ? why[0] != '\0' : c.count >= 1 && c.count <= NODES_MAX);
 	for (; c.count > 0; c.count--) {
 		struct node *node = &c.node[c.count - 1];
 
 		for (size_t i = 0; i < HOSTS_MAX; i++)
 			FUZZ_REQUIRE(strnlen(node->host[i], HOST_BYTES) < HOST_BYTES);
-		FUZZ_REQUIRE(node->next == 0 && node->label == NULL);
+		FUZZ_REQUIRE(node->next == 0 && node->label == nullptr);
 		memset(node, 0, sizeof *node);
 	}
 }
@@ -55,10 +55,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	const int fd = memfd_create("answer", MFD_CLOEXEC), next_flags = fcntl(fd + 1, F_GETFD);
 	FILE *answer = fdopen(fd, "r");
-	struct fplay_merge merge = { 0 };
+	struct fplay_merge merge = {};
 	size_t count;
 
-	FUZZ_REQUIRE(answer != NULL && write(fd, data, len) == (ssize_t) len);
+	FUZZ_REQUIRE(answer != nullptr && write(fd, data, len) == (ssize_t) len);
 	count = fplay_import(&merge, answer, "host");
 	FUZZ_REQUIRE(count == merge.count);
 	fplay_merge_done(&merge);

@@ -60,21 +60,17 @@ static size_t opened, closed, requests, replies;
 /* --- the main loop ------------------------------------------------------------------------- */
 
 int32_t
-qb_loop_poll_add(qb_loop_t *loop, enum qb_loop_priority p, int32_t fd, int32_t events, void *data,
+qb_loop_poll_add(qb_loop_t *, enum qb_loop_priority, int32_t fd, int32_t, void *data,
     qb_loop_poll_dispatch_fn fn)
 {
-	(void) loop;
-	(void) p;
-	(void) events;
 	FUZZ_REQUIRE(job_count < FDS_MAX);
 	jobs[job_count++] = (struct job) { .fd = fd, .data = data, .fn = fn };
 	return 0;
 }
 
 int32_t
-qb_loop_poll_del(qb_loop_t *loop, int32_t fd)
+qb_loop_poll_del(qb_loop_t *, int32_t fd)
 {
-	(void) loop;
 	for (size_t i = 0; i < job_count; i++) {
 		if (jobs[i].fd == fd) {
 			jobs[i] = jobs[--job_count];
@@ -85,12 +81,9 @@ qb_loop_poll_del(qb_loop_t *loop, int32_t fd)
 }
 
 int32_t
-qb_loop_timer_add(qb_loop_t *loop, enum qb_loop_priority p, uint64_t ns, void *data,
+qb_loop_timer_add(qb_loop_t *, enum qb_loop_priority, uint64_t, void *data,
     qb_loop_timer_dispatch_fn fn, qb_loop_timer_handle *ret_timer)
 {
-	(void) loop;
-	(void) p;
-	(void) ns;
 	FUZZ_REQUIRE(timer_count < TIMERS_MAX);
 	*ret_timer = ++timer_last;
 	timers[timer_count++] = (struct timer) { .handle = timer_last, .data = data, .fn = fn };
@@ -98,9 +91,8 @@ qb_loop_timer_add(qb_loop_t *loop, enum qb_loop_priority p, uint64_t ns, void *d
 }
 
 int32_t
-qb_loop_timer_del(qb_loop_t *loop, qb_loop_timer_handle timer)
+qb_loop_timer_del(qb_loop_t *, qb_loop_timer_handle timer)
 {
-	(void) loop;
 	for (size_t i = 0; i < timer_count; i++) {
 		if (timers[i].handle == timer) {
 			timers[i] = timers[--timer_count];
@@ -113,29 +105,23 @@ qb_loop_timer_del(qb_loop_t *loop, qb_loop_timer_handle timer)
 /* Replaces the timers of libc.  They expire when the input says so, which makes each run
  * repeatable. */
 int
-timerfd_create(int clock, int flags)
+timerfd_create(int, int)
 {
-	(void) clock;
-	(void) flags;
 	return eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 }
 
 int
-timerfd_settime(int fd, int flags, const struct itimerspec *when, struct itimerspec *ret_before)
+timerfd_settime(int fd, int, const struct itimerspec *, struct itimerspec *)
 {
-	(void) flags;
-	(void) when;
-	(void) ret_before;
 	tick_fd = fd;
 	return 0;
 }
 
 /* Replaces closer.c without its threads: descriptors are closed at once. */
 int
-closer_new(ipc_thread_start_fn thread_start, struct closer **ret_closer)
+closer_new(ipc_thread_start_fn, struct closer **ret_closer)
 {
-	(void) thread_start;
-	*ret_closer = NULL;
+	*ret_closer = nullptr;
 	return 0;
 }
 
@@ -146,9 +132,8 @@ closer_free(struct closer *closer)
 }
 
 int
-closer_close(struct closer *closer, int fd)
+closer_close(struct closer *, int fd)
 {
-	(void) closer;
 	(void) close(fd);
 	return 0;
 }
@@ -172,7 +157,7 @@ timer_due(void)
 	if (timer_count == 0)
 		return;
 	due = timers[0];
-	FUZZ_REQUIRE(qb_loop_timer_del(NULL, due.handle) == 0);
+	FUZZ_REQUIRE(qb_loop_timer_del(nullptr, due.handle) == 0);
 	due.fn(due.data);
 }
 
@@ -215,7 +200,7 @@ scribble(const struct client *client, struct input *in)
 	};
 	size_t count = sizeof words / sizeof words[0];
 
-	if (client->map == NULL)
+	if (client->map == nullptr)
 		return;
 	if ((what & 0x80) != 0)
 		value = client->at + (value & 0xffff) - 0x8000;
@@ -230,7 +215,7 @@ static void
 append(struct client *client, struct input *in, uint32_t what)
 {
 	struct ipc_page *page = (struct ipc_page *) (void *) client->map;
-	uint32_t head[4] = { 0 };
+	uint32_t head[4] = {};
 	size_t len, head_len = sizeof head;
 	uint8_t *data = input_block(in, input_number(in, 1), &len);
 	uint8_t *ring;
@@ -243,7 +228,7 @@ append(struct client *client, struct input *in, uint32_t what)
 	head[1] = (uint32_t) (head_len - IPC_RING_HEAD_BYTES + len);
 	if ((what & 0x20) != 0)
 		head[1] += input_number(in, 1);
-	if (client->map != NULL && client->at + 512 < IPC_RING_SMALL_BYTES) {
+	if (client->map != nullptr && client->at + 512 < IPC_RING_SMALL_BYTES) {
 		ring = client->map + IPC_PAGE_BYTES + IPC_REPLY_BYTES_MAX;
 		memcpy(ring + client->at, head, head_len);
 		memcpy(ring + client->at + head_len, data, len);
@@ -275,7 +260,7 @@ on_closed(void *host, struct ipc_conn *conn)
 static void
 meanwhile(void)
 {
-	if (clients[0].map != NULL && under_way->left > 0
+	if (clients[0].map != nullptr && under_way->left > 0
 	    && (input_number(under_way, 1) & 3) == 0)
 		scribble(&clients[0], under_way);
 }
@@ -292,7 +277,7 @@ on_request(void *host, struct ipc_conn *conn, uint32_t function, const void *dat
 }
 
 static int
-on_record(void *host, struct ipc_conn *conn, uint32_t function, const void *data, size_t len)
+on_record(void *, struct ipc_conn *conn, uint32_t function, const void *data, size_t len)
 {
 	union {
 		const void *data;
@@ -301,7 +286,6 @@ on_record(void *host, struct ipc_conn *conn, uint32_t function, const void *data
 	struct iovec iov = { .iov_base = from.base, .iov_len = len };
 	static uint8_t bulk[4096];	/* large events soon fill a ring that nobody reads */
 
-	(void) host;
 	meanwhile();
 	if ((function & 0x40) != 0)
 		iov = (struct iovec) { .iov_base = bulk, .iov_len = sizeof bulk };
@@ -317,17 +301,15 @@ on_record(void *host, struct ipc_conn *conn, uint32_t function, const void *data
 /* --- what the cfg engine asks of its host --------------------------------------------------- */
 
 static void
-host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+host_reply(struct cs_host *, struct cs_conn *conn, const void *data, size_t len)
 {
-	(void) host;
 	replies++;
 	ipc_reply(conn->ipc, data, len);
 }
 
 static int
-host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
+host_node_info(const struct cs_host *, size_t index, struct cs_node_info *ret_info)
 {
-	(void) host;
 	if (index >= CS_ENGINE_MEMBERS_MAX)
 		return -ENOENT;
 	*ret_info = (struct cs_node_info) { .node_id = (uint32_t) index + 1, .name = "n" };
@@ -345,9 +327,8 @@ host_node_link(const struct cs_host *host, size_t index, uint32_t link,
 }
 
 static int
-host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
+host_ignore(struct cs_host *, const uint32_t *node_ids, size_t count)
 {
-	(void) host;
 	for (size_t i = 0; i < count; i++)
 		if (node_ids[i] == 0 || node_ids[i] == 1)
 			return -EINVAL;
@@ -355,10 +336,8 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 }
 
 static int
-host_command(struct cs_host *host, enum cs_command command, const void *data, size_t len)
+host_command(struct cs_host *, enum cs_command command, const void *, size_t len)
 {
-	(void) host;
-	(void) data;
 	return len % 2 == 0 ? 0 : -(int) command;
 }
 
@@ -387,7 +366,7 @@ memory_new(struct client *client, uint32_t what)
 	if ((what & 2) == 0)
 		FUZZ_REQUIRE(fcntl(fd, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW) == 0);
 	if ((what & 1) == 0) {
-		client->map = mmap(NULL, MAP_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+		client->map = mmap(nullptr, MAP_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 		FUZZ_REQUIRE(client->map != MAP_FAILED);
 	}
 	return fd;
@@ -401,7 +380,7 @@ hello(struct client *client, struct input *in, uint32_t what)
 	union {
 		struct cmsghdr align;
 		char bytes[CMSG_SPACE(2 * sizeof(int))];
-	} control = { .bytes = { 0 } };
+	} control = { .bytes = {} };
 	uint8_t ask = IPC_ASK_MEMORY;
 	struct iovec iov[2] = { { &words, sizeof words }, { &ask, sizeof ask } };
 	struct msghdr message = { .msg_iov = iov, .msg_iovlen = (what & 64) != 0 ? 2 : 1 };
@@ -433,7 +412,7 @@ client_close(struct client *client)
 {
 	if (client->fd >= 0)
 		(void) close(client->fd);
-	if (client->map != NULL)
+	if (client->map != nullptr)
 		(void) munmap(client->map, MAP_BYTES);
 	*client = (struct client) { .fd = -1 };
 }
@@ -483,7 +462,7 @@ operate(struct ipc_server *server, struct cs_host *host, const char *name, struc
 		break;
 	case 2:
 	case 3:
-		if (client->map != NULL)
+		if (client->map != nullptr)
 			scribble(client, in);
 		break;
 	case 4:
@@ -524,7 +503,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	handlers.request = on_request;
 	handlers.record = on_record;
 	host_start(&host);
-	FUZZ_REQUIRE(ipc_server_new(NULL, &config, &handlers, &host, &server) == 0);
+	FUZZ_REQUIRE(ipc_server_new(nullptr, &config, &handlers, &host, &server) == 0);
 	client_open(&clients[0], name, &in, 0);
 	loop_run();
 	for (size_t i = 0; i < 32 && in.left > 0; i++)

@@ -66,7 +66,7 @@ error_give(struct msghdr *header)
 	len = changed_copy(cmsg, header->msg_controllen, cmsg, cmsg->cmsg_len);
 	/* The kernel writes these lengths itself, and ends a message where the room ends. */
 	header->msg_controllen = len;
-	for (cmsg = CMSG_FIRSTHDR(header); cmsg != NULL; cmsg = CMSG_NXTHDR(header, cmsg)) {
+	for (cmsg = CMSG_FIRSTHDR(header); cmsg != nullptr; cmsg = CMSG_NXTHDR(header, cmsg)) {
 		const size_t left = len - (size_t) ((char *) cmsg - (char *) header->msg_control);
 
 		cmsg->cmsg_len = cmsg->cmsg_len < left ? cmsg->cmsg_len : left;
@@ -167,7 +167,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	uint32_t choice;
 
 	address[0] = (struct net_address) { .len = sizeof address[0].sa.v4,
-	    .sa.v4 = { AF_INET, htons(5405), { htonl(0xc0000201) }, { 0 } } };
+	    .sa.v4 = { AF_INET, htons(5405), { htonl(0xc0000201) }, {} } };
 	address[1] = (struct net_address) { .len = sizeof address[1].sa.v6,
 	    .sa.v6 = { AF_INET6, htons(5405), 0, IN6ADDR_LOOPBACK_INIT, 0 } };
 	in = (struct input) { data, len };

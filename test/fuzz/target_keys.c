@@ -30,7 +30,7 @@ call(struct cs_host *host, struct cs_conn *conn, struct input *in)
 	const uint64_t rest = numbers >> 12;
 	const struct cmap_wire_ask ask = { what / 128, (uint32_t) strlen(key),
 		(numbers & 16) != 0 ? UINT32_MAX - numbers % 16 : numbers % 16, numbers >> 5 & 7 };
-	uint8_t bytes[sizeof ask + 16] = { 0 }, *data;
+	uint8_t bytes[sizeof ask + 16] = {}, *data;
 	size_t len = sizeof ask + ask.key_len + (numbers >> 8 & 15) % (sizeof rest + 1);
 
 	memcpy(mempcpy(mempcpy(bytes, &ask, sizeof ask), key, ask.key_len), &rest, sizeof rest);
@@ -75,13 +75,13 @@ step(struct cs_host *host, struct input *in)
 	void *instance = host->engine;
 	bool stays = what % 8 != 7;
 
-	if (what % 8 == 6 && engine->quorum != NULL) {
+	if (what % 8 == 6 && engine->quorum != nullptr) {
 		host->quorum.quorate = what >= 128;
 		engine->quorum(instance, &host->quorum);
 	} else if (what % 8 == 6) {
 		key_set(host, what / 8);
 		engine->expire(instance);
-	} else if (stays && what % 8 != 5 && engine->conn_data != NULL) {
+	} else if (stays && what % 8 != 5 && engine->conn_data != nullptr) {
 		stays = record(host, conn, in);
 	} else if (stays) {
 		call(host, conn, in);
@@ -102,7 +102,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 
 	mock_host_init(&host);
 	mock_store_attach(&host, kv_new(CLIENT_BYTES_MAX));
-	FUZZ_REQUIRE(host.store != NULL);
+	FUZZ_REQUIRE(host.store != nullptr);
 	host.active = host.forbids_newlines = true;
 	host.event_part_bytes_max = CMAP_WIRE_VALUE_MAX;
 	mock_engine_start(&host);
@@ -116,7 +116,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		engine->conn_close(host.engine, &conns[i]);
 	engine->exit(host.engine);
 	FUZZ_REQUIRE(kv_stats(host.store)->trackers == 0);
-	FUZZ_REQUIRE(engine->conn_data == NULL || kv_stats(host.store)->keys == 0);
+	FUZZ_REQUIRE(engine->conn_data == nullptr || kv_stats(host.store)->keys == 0);
 	(void) kv_free(host.store);
 	return 0;
 }

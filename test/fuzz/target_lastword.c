@@ -49,9 +49,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	size_t at[CHANGES_MAX], count;
 
 	memory_bytes = head.size;
-	if (memory == NULL)
+	if (memory == nullptr)
 		memory = calloc(1, memory_bytes);
-	FUZZ_REQUIRE(memory != NULL);
+	FUZZ_REQUIRE(memory != nullptr);
 	memcpy(memory, &head, sizeof head);
 	/* Places are counted from the end of a link or of the page, where the lengths are. */
 	for (count = 0; count < CHANGES_MAX && in.left > 0; count++) {
@@ -64,8 +64,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		memcpy(memory + at[count], &value, sizeof value);
 	}
 	page = page_map();
-	FUZZ_REQUIRE(page == NULL || page->format == LASTWORD_FORMAT);
-	if (page != NULL)
+	FUZZ_REQUIRE(page == nullptr || page->format == LASTWORD_FORMAT);
+	if (page != nullptr)
 		message_send(message_find(page));
 	while (count > 0)
 		memset(memory + at[--count], 0, sizeof(uint32_t));

@@ -18,21 +18,19 @@ static uint64_t now_ns;
 static void *
 state_alloc(size_t bytes)
 {
-	return bytes < 4096 ? calloc(1, bytes + 1) : NULL;
+	return bytes < 4096 ? calloc(1, bytes + 1) : nullptr;
 }
 
 static void
-state_free(void *data, size_t bytes)
+state_free(void *data, size_t)
 {
-	(void) bytes;
 	free(data);
 }
 
 static void *
-state_resize(void *data, size_t bytes, size_t new_bytes)
+state_resize(void *data, size_t, size_t new_bytes)
 {
-	(void) bytes;
-	return new_bytes < 4096 ? realloc(data, new_bytes + 1) : NULL;
+	return new_bytes < 4096 ? realloc(data, new_bytes + 1) : nullptr;
 }
 
 static void
@@ -80,7 +78,8 @@ message_pass(uint32_t from, struct input *in, uint32_t what)
 
 		(void) wire_put(word, &value, sizeof value);
 	}
-	message = input_changed((what & 4) != 0 ? in : &(struct input) { NULL, 0 }, buffer, &len);
+	message = input_changed((what & 4) != 0 ? in : &(struct input) { nullptr, 0 }, buffer,
+	    &len);
 	for (uint32_t i = 0; i < CORES; i++) {
 		core_deliver(&cores[i], from + 1, 1, message, len, now_ns);
 		jobs_run(&cores[i]);
@@ -106,7 +105,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 			message_pass(at, &in, what < 128 ? 0 : what / CORES);
 		} else if (what < 224) {
 			(void) core_submit(&cores[at], "a command",
-			    (what & 2) != 0 ? WIRE_BARRIER : 9, now_ns + 500 * MS_NS, NULL);
+			    (what & 2) != 0 ? WIRE_BARRIER : 9, now_ns + 500 * MS_NS, nullptr);
 		} else if (what < 240) {
 			now_ns += MS_NS << what % 16;
 			jobs_run(&cores[0]);

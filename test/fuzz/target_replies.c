@@ -13,7 +13,7 @@
 #include "test/fuzz/input.h"
 
 #define ROOM	3u		/* of the caller's arrays */
-#define ENDS(text)	(memchr(text, '\0', sizeof text) != NULL)
+#define ENDS(text)	(memchr(text, '\0', sizeof text) != nullptr)
 
 struct client_handles cfg_handles;
 static struct input in;
@@ -163,8 +163,8 @@ key_give(char key[CMAP_KEYNAME_MAXLEN + 1])
 	key[len] = '\0';
 	digits = strspn(key + start, "0123456789");
 	if (digits > 0 && digits < 10 && key[start + digits] == '.'
-	    && strtoul(key + start, NULL, 10) >= positions)
-		positions = (uint32_t) strtoul(key + start, NULL, 10) + 1;
+	    && strtoul(key + start, nullptr, 10) >= positions)
+		positions = (uint32_t) strtoul(key + start, nullptr, 10) + 1;
 	return CS_OK;
 }
 

@@ -26,7 +26,7 @@ struct world {
 static void
 regular(struct world *w, uint32_t who)
 {
-	struct totem_member members[NODES] = { { 0 } };
+	struct totem_member members[NODES] = { {} };
 	struct totem_ring_id ring = { .rep = 1, .seq = ++w->ring_seq, .nonce = who };
 	size_t count = 0;
 

@@ -18,10 +18,9 @@
 #define BYTES_MAX	512u
 
 static bool
-line_check(char *line, void *data)
+line_check(char *line, void *)
 {
-	(void) data;
-	FUZZ_REQUIRE(strchr("# \t", line[0]) == NULL && strpbrk(line, "\r\n") == NULL);
+	FUZZ_REQUIRE(strchr("# \t", line[0]) == nullptr && strpbrk(line, "\r\n") == nullptr);
 	return true;
 }
 
@@ -36,7 +35,7 @@ shown_check(const uint8_t *shown, size_t left, const uint8_t *data, size_t len)
 
 		size = escape ? 4 : 1;
 		FUZZ_REQUIRE(shown[0] >= 0x20 && shown[0] != 0x7f && at < len);
-		FUZZ_REQUIRE(data[at++] == (escape ? strtoul(digits, NULL, 16) : shown[0]));
+		FUZZ_REQUIRE(data[at++] == (escape ? strtoul(digits, nullptr, 16) : shown[0]));
 	}
 	FUZZ_REQUIRE(at == len);
 }
@@ -45,13 +44,12 @@ static const uint32_t node_ids[] = { 1, 2, 10, UINT32_MAX };
 
 /* A few names of node 2 fill a line. */
 static const char *
-name_give(void *host, uint32_t node_id)
+name_give(void *, uint32_t node_id)
 {
 	static char long_name[SHELL_LINE_BYTES / 4];
 
-	(void) host;
 	memset(long_name, 'x', sizeof long_name - 1);
-	return node_id == 1 ? "node 1 %s" : node_id == 2 ? long_name : node_id == 3 ? "" : NULL;
+	return node_id == 1 ? "node 1 %s" : node_id == 2 ? long_name : node_id == 3 ? "" : nullptr;
 }
 
 /* Names only make a line longer, and the text behind its head stays as it is. */
@@ -71,9 +69,8 @@ named_check(const char *text)
 }
 
 static int
-node_give(const void *host, size_t index, uint32_t *ret_node_id)
+node_give(const void *, size_t index, uint32_t *ret_node_id)
 {
-	(void) host;
 	if (index >= sizeof node_ids / sizeof node_ids[0])
 		return -ENOENT;
 	*ret_node_id = node_ids[index];
@@ -100,9 +97,9 @@ key_check(const char *key)
 	struct cs_value value;
 	size_t low = 0;
 
-	if (stats.from.store == NULL) {
+	if (stats.from.store == nullptr) {
 		stats.from.store = kv_new(KV_CLIENT_BYTES_MAX);
-		FUZZ_REQUIRE(stats.from.store != NULL && stats_links_provide(&stats) == 0);
+		FUZZ_REQUIRE(stats.from.store != nullptr && stats_links_provide(&stats) == 0);
 		for (; kv_next(stats.from.store, "", next, &next, &value) == 0; next = all[count++])
 			(void) snprintf(all[count], sizeof all[0], "%s", next);
 		FUZZ_REQUIRE(count > 0 && count % 12 == 0);	/* four nodes with three links */
@@ -129,19 +126,19 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 
 	if (len == 0 || len > BYTES_MAX)
 		return 0;
-	if (memory == NULL)
+	if (memory == nullptr)
 		memory = fmemopen(shown, sizeof shown, "w");
 	file = fmemopen((void *) (uintptr_t) data, len, "r");
-	FUZZ_REQUIRE(memory != NULL && file != NULL && fseek(memory, 0, SEEK_SET) == 0);
+	FUZZ_REQUIRE(memory != nullptr && file != nullptr && fseek(memory, 0, SEEK_SET) == 0);
 	stdout = stderr = memory;
 	text_write(data, len, /* ascii= */ len % 2 == 0);
 	shown_len = (size_t) ftell(memory);
 	json_print(json_new_text(data, len), JSON_LINE);
 	json_len = (size_t) ftell(memory) - shown_len - 1;	/* without the newline */
-	if (lines_read(file, "", line_check, NULL))
-		FUZZ_REQUIRE(memchr(data, 0, len) == NULL || memchr(data, '#', len) != NULL);
+	if (lines_read(file, "", line_check, nullptr))
+		FUZZ_REQUIRE(memchr(data, 0, len) == nullptr || memchr(data, '#', len) != nullptr);
 	else
-		FUZZ_REQUIRE(memchr(data, 0, len) != NULL || memchr(data, '\r', len) != NULL);
+		FUZZ_REQUIRE(memchr(data, 0, len) != nullptr || memchr(data, '\r', len) != nullptr);
 	stdout = real_out;
 	stderr = real_err;
 	FUZZ_REQUIRE(fclose(file) == 0 && fflush(memory) == 0);
@@ -149,7 +146,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	for (size_t i = 0; i < json_len; i++)
 		FUZZ_REQUIRE(shown[shown_len + i] >= 0x20);
 	text = strndup((const char *) data, len);
-	FUZZ_REQUIRE(text != NULL);
+	FUZZ_REQUIRE(text != nullptr);
 	named_check(text);
 	if (strlen(text) <= CS_STORE_KEY_MAX)
 		key_check(text);

@@ -15,7 +15,7 @@
 
 static struct fuzz_forged forged;
 
-_Noreturn void
+[[noreturn]] void
 fuzz_fail(const char *expression, const char *file, int line)
 {
 	fprintf(stderr, "%s:%d: %s\n", file, line, expression);
@@ -82,7 +82,7 @@ host_asks(struct fuzz_cluster *cluster, size_t target, uint32_t what)
 static void
 host_restarts(struct fuzz_cluster *cluster, size_t target, bool stays_dead)
 {
-	bool dead = cluster->node[target].totem == NULL;
+	bool dead = cluster->node[target].totem == nullptr;
 
 	if (!dead)
 		fuzz_node_kill(cluster, target);

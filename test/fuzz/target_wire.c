@@ -85,13 +85,13 @@ body_put(uint32_t kind, struct buf_writer *out, union body *body)
 static void
 header_check(const uint8_t *bytes, size_t len)
 {
-	struct wire_header header = { 0 }, again;
+	struct wire_header header = {}, again;
 	uint8_t *copy;
 
 	if (wire_open(bytes, len, false, &header) != TOTEM_ACCEPTED)
 		return;
 	copy = malloc(len);
-	FUZZ_REQUIRE(copy != NULL);
+	FUZZ_REQUIRE(copy != nullptr);
 	memcpy(copy, bytes, len);
 	wire_seal(copy, len, &header);
 	FUZZ_REQUIRE(wire_open(copy, len, false, &again) == TOTEM_ACCEPTED);

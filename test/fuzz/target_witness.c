@@ -37,7 +37,7 @@ sum_mend(uint8_t *block)
 static struct witness_entry
 blocks_fill(struct input *in, const struct witness_head *head)
 {
-	struct witness_entry entry = { 0 }, top = { 0 };
+	struct witness_entry entry = {}, top = {};
 
 	witness_head_encode(head, blocks[0]);
 	for (uint32_t block = 1; block < WITNESS_BLOCKS(head->count); block++) {
@@ -92,7 +92,7 @@ bool storage_is_current(int fd, const char *path) { return fd >= 0 && path[2] ==
 int
 writer_lock(const uint8_t block[WITNESS_DATA_BYTES])
 {
-	FUZZ_REQUIRE(!is_locked && block != NULL);
+	FUZZ_REQUIRE(!is_locked && block != nullptr);
 	is_locked = true;
 	return 0;
 }
@@ -115,7 +115,8 @@ storage_read_data(int fd, uint32_t first, uint32_t count, const uint8_t **ret_da
 int
 storage_write_data(int fd, uint32_t block, const uint8_t data[WITNESS_DATA_BYTES])
 {
-	FUZZ_REQUIRE(fd >= 0 && block < CS_BLOCKS_MAX && data != NULL && is_shielded && is_locked);
+	FUZZ_REQUIRE(fd >= 0 && block < CS_BLOCKS_MAX && data != nullptr && is_shielded
+	    && is_locked);
 	return 0;
 }
 
@@ -163,12 +164,12 @@ qb_loop_poll_add(qb_loop_t *loop, enum qb_loop_priority priority, int32_t fd, in
 static void
 ends_close(void)
 {
-	if (ends != NULL) {
+	if (ends != nullptr) {
 		(void) close(ends->request_fd);
 		(void) close(ends->answer_fd);
 	}
 	free(ends);
-	ends = NULL;
+	ends = nullptr;
 }
 
 int32_t
@@ -188,12 +189,12 @@ static void
 on_done(void *instance, int error, const void *data)
 {
 	FUZZ_REQUIRE(is_open && error <= 0 && error >= -ERRNO_MAX);
-	FUZZ_REQUIRE((data != NULL) == (error == 0 && wanted_bytes > 0));
-	if (data != NULL)
+	FUZZ_REQUIRE((data != nullptr) == (error == 0 && wanted_bytes > 0));
+	if (data != nullptr)
 		memcpy(blocks, data, wanted_bytes);
 	is_open = false;
 	if (error == -ENOENT)
-		(void) host_blocks(instance, NULL);
+		(void) host_blocks(instance, nullptr);
 }
 
 static void
@@ -213,8 +214,8 @@ static void
 request_fuzz(struct input *in, struct cs_host *host)
 {
 	const uint32_t how = input_number(in, 1);
-	const struct cs_blocks request = { how & 1 ? NULL : "/witness", how & 2 ? 510 : 0,
-	    input_number(in, 1) % 5, how & 4 ? blocks : NULL, on_done };
+	const struct cs_blocks request = { how & 1 ? nullptr : "/witness", how & 2 ? 510 : 0,
+	    input_number(in, 1) % 5, how & 4 ? blocks : nullptr, on_done };
 	struct witness_request sent;
 	const int r = host_blocks(host, &request);
 
@@ -250,6 +251,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	in = (struct input) { data, len };
 	for (int i = 0; i < 4; i++)
 		request_fuzz(&in, &host);
-	FUZZ_REQUIRE(host_blocks(&host, NULL) == 0 && !is_polled);
+	FUZZ_REQUIRE(host_blocks(&host, nullptr) == 0 && !is_polled);
 	return 0;
 }

@@ -20,7 +20,6 @@
  * joins is left out, because it forms a group of its own.  The model has no time, leases, fragments
  * or limits of memory.
  */
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -58,7 +57,7 @@ below(int limit)
 static void
 require(bool holds, const char *violation)
 {
-	if (!holds && w.violation == NULL)
+	if (!holds && w.violation == nullptr)
 		w.violation = violation;
 }
 
@@ -501,7 +500,7 @@ attempt(uint64_t set, int stage)
 static void
 check_end(void)
 {
-	uint64_t before[MESSAGES] = { 0 }, anywhere = 0;
+	uint64_t before[MESSAGES] = {}, anywhere = 0;
 
 	FOR(i, w.n) {
 		anywhere |= w.node[i].delivered;
@@ -564,7 +563,7 @@ chaos(int steps, bool timeouts, bool changes)
 
 	FOR(kind, KINDS)
 		w.loss[kind] = below(2) == 0 ? 0 : below(kind == DATA ? 90 : 50);
-	for (int step = 0; step < steps && w.violation == NULL; step++) {
+	for (int step = 0; step < steps && w.violation == nullptr; step++) {
 		const int i = below(w.n), k = below(w.n);
 		struct node *a = &w.node[i];
 
@@ -655,7 +654,7 @@ calm(uint64_t paused, const char *violation)
 	memset(w.loss, 0, sizeof w.loss);
 	memset(w.path, 0, sizeof w.path);
 	w.paused = paused;
-	for (int round = 0; round < 200 && w.violation == NULL; round++) {
+	for (int round = 0; round < 200 && w.violation == nullptr; round++) {
 		bool moved = false;
 
 		FOR(i, w.n) {
@@ -729,7 +728,7 @@ runs(long count)
 {
 	for (long seed = 1; seed <= count; seed++) {
 		run((uint64_t) seed);
-		if (w.violation != NULL) {
+		if (w.violation != nullptr) {
 			printf("%-16s seed %7ld, %d members: %s\n", variants[variant].name, seed,
 			    w.n, w.violation);
 			return false;
@@ -743,7 +742,7 @@ runs(long count)
 int
 main(int argc, char **argv)
 {
-	const long count = argc > 1 ? strtol(argv[1], NULL, 10) : 100000;
+	const long count = argc > 1 ? strtol(argv[1], nullptr, 10) : 100000;
 	bool failed = false;
 
 	if (argc > 2 && strcmp(argv[2], "all") == 0) {

@@ -5,7 +5,6 @@
  */
 #ifndef MODEL_BYPASS_H
 #define MODEL_BYPASS_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define NODES		5

@@ -29,7 +29,7 @@
 
 static const struct verbs_module *module;
 
-static _Noreturn void
+[[noreturn]] static void
 fail(int port, const char *what, const char *why)
 {
 	fprintf(stderr, "ports: port %d: %s%s%s\n", port, what, why[0] != '\0' ? ": " : "", why);
@@ -43,10 +43,10 @@ memory_kb(void)
 	char line[256];
 	long kb = 0;
 
-	while (status != NULL && fgets(line, sizeof line, status) != NULL)
+	while (status != nullptr && fgets(line, sizeof line, status) != nullptr)
 		if (strncmp(line, "VmData:", 7) == 0)
-			kb = strtol(line + 7, NULL, 10);
-	if (status != NULL)
+			kb = strtol(line + 7, nullptr, 10);
+	if (status != nullptr)
 		(void) fclose(status);
 	return kb;
 }
@@ -57,28 +57,24 @@ descriptors(void)
 	DIR *dir = opendir("/proc/self/fd");
 	long count = 0;
 
-	while (dir != NULL && readdir(dir) != NULL)
+	while (dir != nullptr && readdir(dir) != nullptr)
 		count++;
-	if (dir != NULL)
+	if (dir != nullptr)
 		(void) closedir(dir);
 	return count;
 }
 
 /* The module does not hand out frames of the port itself. */
 static void
-on_frame(void *host, uint64_t session, uint8_t *data, size_t len)
+on_frame(void *, uint64_t, uint8_t *, size_t)
 {
-	(void) host;
-	(void) session;
-	(void) data;
-	(void) len;
 }
 
 /* Returns the route to the group of the port, or NULL if the port is lost. */
 static struct verbs_route *
 group_join(struct verbs_port *port, int number)
 {
-	struct verbs_route *group = NULL;
+	struct verbs_route *group = nullptr;
 	char why[VERBS_WHY_MAX] = "";
 
 	for (int tries = 0; tries < TRIES_MAX;) {
@@ -91,7 +87,7 @@ group_join(struct verbs_port *port, int number)
 			return group;
 		if (news == VERBS_ALONE) {
 			tries++;
-			(void) poll(NULL, 0, TRY_MS);
+			(void) poll(nullptr, 0, TRY_MS);
 			module->join(port);
 			continue;
 		}
@@ -114,13 +110,13 @@ frame_exchange(struct verbs_port *port, int number)
 
 	module->info(port, &info);
 	route = module->route(port, &info.place);
-	if (route == NULL)
+	if (route == nullptr)
 		fail(number, "there is no way to itself", "");
 	(void) module->rest(port, false);
 	module->send(port, &route, 1, frame, sizeof frame);
 	module->flush(port);
 	look = (struct pollfd) { .fd = info.fd, .events = POLLIN };
-	while (module->receive(port, 1, on_frame, NULL) == 0) {
+	while (module->receive(port, 1, on_frame, nullptr) == 0) {
 		if (poll(&look, 1, WAIT_MS) <= 0)
 			fail(number, "its frame does not arrive", "");
 		(void) module->rest(port, true);
@@ -131,13 +127,13 @@ frame_exchange(struct verbs_port *port, int number)
 static void
 lost_wait(struct verbs_port *port, int number)
 {
-	struct verbs_route *group = NULL;
+	struct verbs_route *group = nullptr;
 	char why[VERBS_WHY_MAX] = "";
 
 	for (int tries = 0; tries < TRIES_MAX; tries++) {
 		if (module->news(port, &group, why) == VERBS_LOST)
 			return;
-		(void) poll(NULL, 0, TRY_MS);
+		(void) poll(nullptr, 0, TRY_MS);
 	}
 	fail(number, "the module does not notice the fault", "");
 }
@@ -147,12 +143,12 @@ static struct verbs_port *
 port_open(const struct verbs_config *config, int number)
 {
 	char why[VERBS_WHY_MAX] = "";
-	struct verbs_port *port = NULL;
+	struct verbs_port *port = nullptr;
 
 	for (int tries = 0; tries < TRIES_MAX; tries++) {
 		if (module->open(config, &port, why) == 0)
 			return port;
-		(void) poll(NULL, 0, TRY_MS);
+		(void) poll(nullptr, 0, TRY_MS);
 	}
 	fail(number, "it cannot be opened", why);
 }
@@ -166,11 +162,11 @@ port_begin(const struct verbs_config *config, int number, FILE *fault,
 	for (int tries = 0; tries < TRIES_MAX; tries++) {
 		struct verbs_port *port = port_open(config, number);
 
-		if (fault != NULL && pclose(fault) != 0)
+		if (fault != nullptr && pclose(fault) != 0)
 			fail(number, "the command failed", "");
-		fault = NULL;
+		fault = nullptr;
 		*ret_group = group_join(port, number);
-		if (*ret_group != NULL)
+		if (*ret_group != nullptr)
 			return port;
 		module->close(port);
 	}
@@ -181,14 +177,14 @@ port_begin(const struct verbs_config *config, int number, FILE *fault,
 static FILE *
 port_use(const struct verbs_config *config, int number, const char *fault, FILE *last_fault)
 {
-	struct verbs_route *group = NULL;
+	struct verbs_route *group = nullptr;
 	struct verbs_port *port = port_begin(config, number, last_fault, &group);
-	FILE *command = NULL;
+	FILE *command = nullptr;
 
 	frame_exchange(port, number);
-	if (fault != NULL) {
+	if (fault != nullptr) {
 		command = popen(fault, "re");
-		if (command == NULL)
+		if (command == nullptr)
 			fail(number, "the command cannot be started", fault);
 		lost_wait(port, number);
 	}
@@ -203,9 +199,9 @@ main(int argc, char **argv)
 	struct net_address local = { .len = sizeof local.sa.v4 }, group = local;
 	struct verbs_config config = { .local = &local, .group = &group };
 	long kb = 0, fds = 0;
-	FILE *fault = NULL;
+	FILE *fault = nullptr;
 	char why[256];
-	long count = argc == 4 || argc == 5 ? strtol(argv[3], NULL, 10) : 0;
+	long count = argc == 4 || argc == 5 ? strtol(argv[3], nullptr, 10) : 0;
 
 	local.sa.v4.sin_family = group.sa.v4.sin_family = AF_INET;
 	if (count <= WARM_UP || inet_pton(AF_INET, argv[2], &local.sa.v4.sin_addr) != 1
@@ -219,7 +215,7 @@ main(int argc, char **argv)
 		bool damaged = i != WARM_UP && i != count;	/* These two are measured. */
 
 		config.session = (uint64_t) i;
-		fault = port_use(&config, i, damaged ? argv[4] : NULL, fault);
+		fault = port_use(&config, i, damaged ? argv[4] : nullptr, fault);
 		if (i == WARM_UP) {
 			kb = memory_kb();
 			fds = descriptors();

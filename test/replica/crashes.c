@@ -30,7 +30,7 @@ file_write(struct process *p, const char *file, bool syncs)
 	if (files->write(files->context, file, 0, bytes, sizeof bytes) != 0 || !syncs)
 		return;
 	(void) files->sync(files->context, file);
-	(void) files->sync(files->context, NULL);
+	(void) files->sync(files->context, nullptr);
 }
 
 static bool
@@ -39,7 +39,7 @@ job_crashes(struct process *p)
 	const struct job *job = &p->job;
 	const struct command *command = job->data;
 
-	if (job->kind != JOB_APPLY || command == NULL)
+	if (job->kind != JOB_APPLY || command == nullptr)
 		return false;
 	if (crash.id == 0 && p->object.place + 1 == crash.place) {
 		crash.id = command->id;
@@ -101,7 +101,7 @@ crash_observe(void)
 static void
 phase_run(uint64_t count, bool has_faults)
 {
-	for (; count > 0 && run.failure == NULL; count--) {
+	for (; count > 0 && run.failure == nullptr; count--) {
 		steps_run(1);
 		crash_observe();
 		if (has_faults && below(30) == 0)
@@ -114,7 +114,7 @@ static struct object
 state_expected(void)
 {
 	static struct fact path[PATH_MAX_FACTS];
-	struct object state = { 0 };
+	struct object state = {};
 
 	for (size_t count = path_write(path, crash.applied); count > 0; count--)
 		if (path[count - 1].command.id != crash.id)
@@ -141,7 +141,7 @@ crash_episode(void)
 	const bool has_faults = below(4) != 0;
 	const uint64_t first = below(run.count), majority = run.count / 2 + 1;
 
-	crash = (struct crash) { .immune = below(2) == 0 ? &processes[first] : NULL };
+	crash = (struct crash) { .immune = below(2) == 0 ? &processes[first] : nullptr };
 	EACH(p)
 		crash.place = most(crash.place, p->object.place + 10);
 	run.crashes = job_crashes;
@@ -159,17 +159,17 @@ crash_episode(void)
 	phase_run(4 * PHASE_STEPS, false);
 	skip_check();
 	/* The others may take a snapshot from an immune program, which has the command then. */
-	if (crash.immune == NULL) {
+	if (crash.immune == nullptr) {
 		CHECKED("a recorded skip leads to working replicas");
 		require(replicas_recover(REPAIR_STEPS), "record: the replicas do not go on");
 	}
-	run.crashes = NULL;
+	run.crashes = nullptr;
 	EACH(p) {
 		if (p->alive && !suspect_waits(&p->core))
 			continue;
 		program_end(p, "The operator removes the record, and upgrades the program.");
 		(void) p->disk.files.remove(p->disk.files.context, SUSPECT_SKIP_FILE);
 		p->disk.calls_left = 0;
-		(void) p->disk.files.sync(p->disk.files.context, NULL);
+		(void) p->disk.files.sync(p->disk.files.context, nullptr);
 	}
 }

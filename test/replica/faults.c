@@ -71,7 +71,7 @@ stranger_send(const struct process *p)
 void
 network_split(uint64_t side_count)
 {
-	uint32_t sides[PROCESSES_MAX] = { 0 };
+	uint32_t sides[PROCESSES_MAX] = {};
 
 	for (uint32_t i = 0; i < most(run.process_count, PROCESSES_FEW); i++)
 		sides[i] = (uint32_t) below(side_count);
@@ -81,7 +81,7 @@ network_split(uint64_t side_count)
 void
 node_isolate(const struct process *p)
 {
-	uint32_t sides[PROCESSES_MAX] = { 0 };
+	uint32_t sides[PROCESSES_MAX] = {};
 
 	sides[p->node] = 1;
 	network_set(sides);
@@ -156,7 +156,7 @@ fault_make(void)
 	const uint64_t kind = below(run.kind >= TO_DISK ? 28 : 20);
 	const bool spares = run.process_count > run.count;
 
-	if (lost_count(NULL) == 0)
+	if (lost_count(nullptr) == 0)
 		run.has_lost_majority = false;
 	if (kind < 7) {
 		network_split(1 + below(3));

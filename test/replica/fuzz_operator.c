@@ -34,14 +34,14 @@ copy_cut(const void *data, size_t *len)
 
 	*len = below(4) > 0 ? *len : (size_t) below(*len + 1);
 	copy = malloc(*len + (*len == 0));
-	FUZZ_REQUIRE(copy != NULL);
+	FUZZ_REQUIRE(copy != nullptr);
 	return memcpy(copy, data, *len);
 }
 
 static void *
 small_alloc(size_t bytes)
 {
-	return bytes <= UINT16_MAX ? calloc(1, bytes + (bytes == 0)) : NULL;
+	return bytes <= UINT16_MAX ? calloc(1, bytes + (bytes == 0)) : nullptr;
 }
 
 static void
@@ -59,14 +59,14 @@ core_run(void)
 	size_t len;
 
 	if (below(8) == 0)
-		(void) core_submit(&core, "x", 1, NEVER, NULL);
+		(void) core_submit(&core, "x", 1, NEVER, nullptr);
 	for (uint64_t i = below(8); i > 0; i--) {
 		(void) core_tick(&core, now_ns += MS_NS);
 		if ((len = core_output(&core, message, now_ns)) > 0)
 			core_deliver(&core, 1, 1, message, len, now_ns);
 		if (!core_job(&core, &job, now_ns))
 			continue;
-		core_job_end(&core, &job, job.kind == JOB_APPLY && job.data != NULL && below(2));
+		core_job_end(&core, &job, job.kind == JOB_APPLY && job.data != nullptr && below(2));
 		if (job.kind == JOB_SNAPSHOT)
 			core_snapshot_made(&core, small_alloc(DATA_BYTES), DATA_BYTES, now_ns);
 	}
@@ -94,8 +94,9 @@ orders_try(struct group *group, struct member *member)
 	(void) restore_refusal(group, &(struct backup) { .name = "name" }, force);
 	(void) restore_outcome(group, member);
 	late_taker_try(group, member);
-	if (failure_find(group) != NULL && skip_refusal(group, failure_find(group), false) == NULL)
-		FUZZ_REQUIRE(skip_refusal(group, failure_find(group), true) == NULL);
+	if (failure_find(group) != nullptr
+	    && skip_refusal(group, failure_find(group), false) == nullptr)
+		FUZZ_REQUIRE(skip_refusal(group, failure_find(group), true) == nullptr);
 }
 
 static void
@@ -108,7 +109,7 @@ report_try(struct group *group)
 		*(below(2) == 0 ? &answers.head.total : &answers.head.offset) = number_pick();
 	group_report_add(group, (uint32_t) below(4), (uint32_t) below(4), &answers.head, data, len);
 	FUZZ_REQUIRE(group->count <= 16 && group->voter_count <= REPLICA_COUNT_MAX);
-	FUZZ_REQUIRE((group_best(group) != NULL) == (group->count > 0));
+	FUZZ_REQUIRE((group_best(group) != nullptr) == (group->count > 0));
 	if (group->count > 0)
 		orders_try(group, &group->member[below(group->count)]);
 	free(data);
@@ -152,7 +153,7 @@ backup_try(void)
 	file = copy_cut(&good, &len);
 	for (uint64_t i = below(3); i > 0 && len > 0; i--)
 		file[below(len)] = (uint8_t) random();
-	FUZZ_REQUIRE((backup_check(&head, file, len) == NULL)
+	FUZZ_REQUIRE((backup_check(&head, file, len) == nullptr)
 	    == (len == sizeof good && memcmp(file, &good, len) == 0));
 	free(file);
 }
@@ -161,7 +162,7 @@ int
 main(int argc, char **argv)
 {
 	static struct group group;
-	const unsigned long seed_count = argc > 1 ? strtoul(argv[1], NULL, 10) : 500;
+	const unsigned long seed_count = argc > 1 ? strtoul(argv[1], nullptr, 10) : 500;
 
 	FUZZ_REQUIRE(backup_sum(0, "123456789", 9) == UINT64_C(0x995dc9bbdf1939fa));
 	for (unsigned int seed = 1; seed <= seed_count; seed++) {

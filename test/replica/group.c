@@ -78,7 +78,7 @@ ring_send(uint32_t ring, struct event event, uint64_t at_ns)
 void
 ring_change(uint32_t ring, uint64_t at_ns)
 {
-	struct event event = { 0 };
+	struct event event = {};
 
 	EACH(p)
 		event.member_count += p->joined && p->ring == ring;
@@ -121,7 +121,7 @@ ring_cut(uint32_t ring)
 void
 network_set(const uint32_t sides[])
 {
-	uint32_t before[PROCESSES_MAX] = { 0 }, side_of_node[PROCESSES_MAX] = { 0 };
+	uint32_t before[PROCESSES_MAX] = {}, side_of_node[PROCESSES_MAX] = {};
 	const uint32_t first = run.ring_serial + 1;
 
 	memmove(run.sides, sides, sizeof run.sides);

@@ -3,7 +3,6 @@
  *
  * The checker of histories.  It knows nothing of the protocol.
  */
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "test/replica/history.h"
@@ -63,16 +62,16 @@ order_check(const struct fact *facts, size_t count)
 		if (fact->command.begin_ns > reads_ns)
 			reads_ns = fact->command.begin_ns;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const char *
 commands_check(const struct fact *facts, size_t count)
 {
-	const struct fact *last = NULL;
+	const struct fact *last = nullptr;
 
 	for (const struct fact *fact = facts; fact < facts + count; fact++) {
-		const bool same = last != NULL && last->command.id == fact->command.id;
+		const bool same = last != nullptr && last->command.id == fact->command.id;
 
 		if (fact->kind == FACT_NOT_APPLIED && same)
 			return "outcome: a command was applied, and reported as not applied";
@@ -80,22 +79,22 @@ commands_check(const struct fact *facts, size_t count)
 			continue;
 		if (same && last->object.place != fact->object.place)
 			return "once: a command was applied twice";
-		if (last != NULL && last->command.id >> 32 == fact->command.id >> 32
+		if (last != nullptr && last->command.id >> 32 == fact->command.id >> 32
 		    && last->object.place > fact->object.place)
 			return "sender's order: a command has passed an earlier one";
 		last = fact;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const char *
 leaders_check(const struct fact *facts, size_t count)
 {
-	const struct fact *last = NULL;
+	const struct fact *last = nullptr;
 	uint64_t end_ns = 0;
 
 	for (const struct fact *fact = facts; fact < facts + count; fact++) {
-		const bool other = last != NULL && last->command.id != fact->command.id;
+		const bool other = last != nullptr && last->command.id != fact->command.id;
 
 		if (fact->kind == FACT_RESIGN && !other)
 			end_ns = 0;
@@ -103,13 +102,13 @@ leaders_check(const struct fact *facts, size_t count)
 			continue;
 		if (other && fact->command.begin_ns < end_ns)
 			return "one leader: two replicas led at the same time";
-		if (last != NULL && fact->object.place < last->object.place + other)
+		if (last != nullptr && fact->object.place < last->object.place + other)
 			return "terms: the term of a leader has not grown";
 		if (fact->end_ns > end_ns)
 			end_ns = fact->end_ns;
 		last = fact;
 	}
-	return NULL;
+	return nullptr;
 }
 
 const char *
@@ -118,14 +117,14 @@ history_check(struct fact *facts, size_t count)
 	const char *violated;
 
 	if (count == 0)
-		return NULL;
+		return nullptr;
 	qsort(facts, count, sizeof *facts, by_id);
 	violated = commands_check(facts, count);
-	if (violated != NULL)
+	if (violated != nullptr)
 		return violated;
 	qsort(facts, count, sizeof *facts, by_place);
 	violated = order_check(facts, count);
-	if (violated != NULL)
+	if (violated != nullptr)
 		return violated;
 	qsort(facts, count, sizeof *facts, by_begin);
 	return leaders_check(facts, count);

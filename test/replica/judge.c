@@ -12,13 +12,13 @@
 int
 main(void)
 {
-	size_t count, kinds[FACT_RESIGN + 1] = { 0 }, leaders = 0;
+	size_t count, kinds[FACT_RESIGN + 1] = {}, leaders = 0;
 	uint64_t leader = 0;
 	const char *violated;
 	struct fact *facts;
 	struct stat file;
 
-	if (fstat(0, &file) != 0 || (facts = malloc((size_t) file.st_size + 1)) == NULL)
+	if (fstat(0, &file) != 0 || (facts = malloc((size_t) file.st_size + 1)) == nullptr)
 		return 2;
 	count = fread(facts, sizeof *facts, (size_t) file.st_size / sizeof *facts, stdin);
 	words_copy(facts, facts, count * sizeof *facts);
@@ -32,7 +32,8 @@ main(void)
 	}
 	printf("# %zu writes, %zu reads, %zu not applied, %zu unknown, %zu leaders: %s\n",
 	    kinds[FACT_WRITE], kinds[FACT_READ], kinds[FACT_NOT_APPLIED], kinds[FACT_UNKNOWN],
-	    leaders, violated != NULL ? violated : "no violation");
+	    leaders, violated != nullptr ? violated : "no violation");
 	free(facts);
-	return violated != NULL || kinds[FACT_WRITE] == 0 || kinds[FACT_READ] == 0 || leaders == 0;
+	return violated != nullptr || kinds[FACT_WRITE] == 0 || kinds[FACT_READ] == 0
+	    || leaders == 0;
 }

@@ -86,7 +86,7 @@ order_find(uint64_t origin)
 	for (size_t i = ordered_count; i > 0; i--)
 		if (orders[i - 1].origin == origin)
 			return &orders[i - 1];
-	return NULL;
+	return nullptr;
 }
 
 /* The origin of a history is made of the round that begins it. */
@@ -101,12 +101,12 @@ round_observe(const struct process *p)
 {
 	const struct core *core = &p->core;
 	const uint64_t origin = round_origin(&core->round);
-	const bool restores = core->backup.data != NULL;
+	const bool restores = core->backup.data != nullptr;
 	struct order *order = order_find(origin);
 
-	if (order == NULL && !restores && !core->restart)
+	if (order == nullptr && !restores && !core->restart)
 		return;
-	if (order == NULL) {
+	if (order == nullptr) {
 		assert(ordered_count < ORDERS_MAX);
 		order = &orders[ordered_count++];
 		*order = (struct order) { .origin = origin };
@@ -138,7 +138,7 @@ admission_observe(const struct process *p)
 	const bool is_admitted = core->view.active && !core->view.synced
 	    && core->node_history != recorded;
 
-	if (order != NULL && is_admitted)
+	if (order != nullptr && is_admitted)
 		order->has_begun = true;
 }
 
@@ -158,7 +158,7 @@ losses_observe(const struct process *p)
 		round_observe(p);
 	admission_observe(p);
 	order = order_find(core->origin);
-	if (order != NULL && !p->alone)
+	if (order != nullptr && !p->alone)
 		order->has_begun = true;
 }
 
@@ -325,7 +325,7 @@ ledger_cut(const struct acknowledgement *heir)
 		if (!is_lost(&ledger[i], heir, shared))
 			ledger[kept++] = ledger[i];
 	ledger_count = kept;
-	newest = (struct acknowledgement) { 0 };
+	newest = (struct acknowledgement) {};
 	for (size_t i = 0; i < ledger_count; i++)
 		if (ledger[i].fact.object.place >= newest.fact.object.place)
 			newest = ledger[i];
@@ -389,7 +389,7 @@ losses_episode_begin(const struct process *p)
 {
 	const struct fact agreed = { FACT_READ, .end_ns = run.now_ns, .object = p->object };
 
-	if (run.failure == NULL)
+	if (run.failure == nullptr)
 		ledger_add(&p->core, &agreed);
 	census_count = ordered_count = imported.count = 0;
 }
@@ -413,5 +413,5 @@ losses_reset(void)
 	ledger_count = refusal_count = census_count = 0;
 	ordered_count = imported.count = served.count = 0;
 	memset(last_served, 0, sizeof last_served);
-	newest = (struct acknowledgement) { 0 };
+	newest = (struct acknowledgement) {};
 }

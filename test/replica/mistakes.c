@@ -33,7 +33,7 @@ some_process(void)
 void
 steps_run(uint64_t count)
 {
-	for (; count > 0 && run.failure == NULL; count--) {
+	for (; count > 0 && run.failure == nullptr; count--) {
 		step();
 		run.fact_count = 0;
 	}
@@ -188,7 +188,7 @@ deployed(struct process *p)
 	    && run.bad_places[0] <= episode.acknowledged.place;
 
 	/* Only their directories then know of the command.  A mix of mistakes seldom gets there. */
-	if (only != NULL && run.durable && is_applied && below(2) == 0) {
+	if (only != nullptr && run.durable && is_applied && below(2) == 0) {
 		EACH(q) {
 			q->knows_bad = false;
 			program_end(q, "All programs are rolled back at once.");
@@ -239,10 +239,10 @@ mistakes_episode(void)
 
 	for (uint64_t i = below(3); i < 3; i++)
 		kinds |= 1u << below(MISTAKE_KINDS);
-	for (size_t i = 0; i < MISTAKE_KINDS && only != NULL; i++)
+	for (size_t i = 0; i < MISTAKE_KINDS && only != nullptr; i++)
 		kinds = (kinds & ~(1u << i)) | (uint64_t) (strcmp(only, mistakes[i].name)
 		    == 0) << i;
-	for (int i = 0; i < MISTAKE_STEPS && run.failure == NULL; i++) {
+	for (int i = 0; i < MISTAKE_STEPS && run.failure == nullptr; i++) {
 		const uint64_t kind = below(MISTAKE_KINDS);
 		const struct mistake *mistake = &mistakes[kind];
 
@@ -274,14 +274,14 @@ time_pass(uint64_t time_ns)
 void
 require(bool holds, const char *failure)
 {
-	if (!holds && run.failure == NULL)
+	if (!holds && run.failure == nullptr)
 		run.failure = failure;
 }
 
 static bool
 says(const struct process *p, replica_state_t state, const char *text)
 {
-	return p->core.status.state == state && strstr(p->core.status.reason, text) != NULL;
+	return p->core.status.state == state && strstr(p->core.status.reason, text) != nullptr;
 }
 
 /* One program is killed while the backup is handed over, and stays away. */
@@ -309,7 +309,7 @@ restore_episode(void)
 	victim->back_ns = 0;
 	/* A replica that was killed before its answer has not taken part, and keeps its state. */
 	if (witness->core.origin != episode.origin
-	    && voters_find(&witness->core.electorate.set[NEW], victim->core.settings.id) == NULL
+	    && voters_find(&witness->core.electorate.set[NEW], victim->core.settings.id) == nullptr
 	    && EXCUSED("a replica has missed the restore"))
 		return;
 	CHECKED("a program that was killed in a restore returns");
@@ -439,13 +439,13 @@ static void
 episode_run(void)
 {
 	const uint64_t kind = below(4 * PROMISE_KINDS);
-	const struct promise *promise = only == NULL && kind < PROMISE_KINDS ? &promises[kind]
-	    : NULL;
+	const struct promise *promise = only == nullptr && kind < PROMISE_KINDS ? &promises[kind]
+	    : nullptr;
 
-	for (size_t i = 0; i < PROMISE_KINDS && only != NULL; i++)
+	for (size_t i = 0; i < PROMISE_KINDS && only != nullptr; i++)
 		promise = strcmp(only, promises[i].name) == 0 ? &promises[i] : promise;
-	trace(processes, promise != NULL ? promise->name : "The operator makes mistakes.");
-	if (promise == NULL)
+	trace(processes, promise != nullptr ? promise->name : "The operator makes mistakes.");
+	if (promise == nullptr)
 		mistakes_episode();
 	else if (run.count >= 3 && (run.durable || !promise->needs_disk))
 		promise->run();
@@ -505,7 +505,8 @@ replicas_agree(void)
 
 	EACH(p)
 		all &= !p->disk.is_covered && p->core.view.votes && p->core.view.settled
-		    && p->core.electorate.set[NEW].count == run.count && p->core.backup.data == NULL
+		    && p->core.electorate.set[NEW].count == run.count
+		    && p->core.backup.data == nullptr
 		    && p->core.electorate.set[OLD].count == 0
 		    && run.now_ns >= most(most(p->paused_ns, p->frozen_ns),
 		    most(p->slow_ns, p->disk_ns));
@@ -527,7 +528,7 @@ episode_end(void)
 		p->disk.calls_left = 0;
 	}
 	run.load = 8;
-	for (; run.failure == NULL && !replicas_agree() && tries < REPAIRS_MAX; tries++) {
+	for (; run.failure == nullptr && !replicas_agree() && tries < REPAIRS_MAX; tries++) {
 		run.fact_count = 0;
 		if (!replicas_recover(SETTLE_STEPS / 8) || tries > 1)
 			group_repair();
@@ -550,10 +551,10 @@ trial_run(uint64_t seed)
 	};
 
 	for (size_t i = 0; i < sizeof trials / sizeof trials[0]; i++) {
-		const bool is_chosen = only != NULL ? strcmp(only, trials[i].name) == 0
+		const bool is_chosen = only != nullptr ? strcmp(only, trials[i].name) == 0
 		    : seed % 13 == i;
 
-		if (is_chosen && run.count >= 3 && run.failure == NULL)
+		if (is_chosen && run.count >= 3 && run.failure == nullptr)
 			trials[i].run();
 	}
 }
@@ -562,20 +563,20 @@ const char *
 seed_run(const char *name, uint64_t seed, bool tracing)
 {
 	static const uint32_t counts[] = { 2, 3, 3, 3, 3, 4, 5, 5 };
-	const struct script *script = name != NULL ? script_find(name) : NULL;
+	const struct script *script = name != nullptr ? script_find(name) : nullptr;
 
 	only = name;
 	tally_run_begin();
 	run = (struct run) { .random = seed << 20, .watcher = &watcher, .step_ns = STEP_NS,
 	    .tracing = tracing, .each_node = true };
-	run.process_count = run.count = script != NULL ? SCRIPT_REPLICAS : counts[below(8)];
-	run.durable = script != NULL ? script->durable : below(4) != 0;
+	run.process_count = run.count = script != nullptr ? SCRIPT_REPLICAS : counts[below(8)];
+	run.durable = script != nullptr ? script->durable : below(4) != 0;
 	run.kind = run.durable ? ON_DISK : IN_MEMORY;
 	run.waits_if_lost = run.durable && below(2) == 0;
 	run.closes = below(2) == 0;
 	run.delay_ns = MS_NS << below(3);
 	run.keep_bytes = below(3) * below(4000);
-	backup = (struct object) { 0 };
+	backup = (struct object) {};
 	watcher_reset();
 	backup_note(backup);
 	EACH(p) {
@@ -588,15 +589,15 @@ seed_run(const char *name, uint64_t seed, bool tracing)
 	episode_end();
 	EACH(p)
 		image_take(p);
-	for (int i = 0; i < EPISODES && run.failure == NULL; i++) {
-		if (script != NULL)
+	for (int i = 0; i < EPISODES && run.failure == nullptr; i++) {
+		if (script != nullptr)
 			script->run();
 		else
 			episode_run();
 		episode_end();
 	}
 	trial_run(seed);
-	if (run.failure == NULL)
+	if (run.failure == nullptr)
 		run.failure = losses_history_check();
 	EACH(p) {
 		program_end(p, "The run ends.");

@@ -224,8 +224,8 @@ mutant 106 "new directories begin as LOST without the last node" "loss" election
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
 mutant 19 "a restart goes on from the first answer" "loss" election \
-    'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
-    'restarter != NULL ? round->hello[0] : best;'
+    'best->says.origin == 0 && restarter != nullptr ? restarter : best;' \
+    'restarter != nullptr ? round->hello[0] : best;'
 
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
@@ -247,7 +247,7 @@ mutant 1 "a command that was sent is reported as not applied" "outcome" requests
     'request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED' 'REPLICA_NOT_APPLIED'
 mutant 3 "a barrier ends before the commands in front of it" "real time" requests \
     '	} else if (changed_is_next(core, now_ns)) {' \
-    '	} else if (core->requests.unsent != NULL
+    '	} else if (core->requests.unsent != nullptr
 	    && core->requests.unsent == STAILQ_FIRST(&core->requests.open)
 	    && core->requests.unsent->head.len == WIRE_BARRIER) {
 		core->requests.unsent = STAILQ_NEXT(core->requests.unsent, link);
@@ -335,7 +335,7 @@ mutant 1 "a batch is not synced" "$lost|terms|damage" store \
 mutant 7 "a replica acknowledges before the sync" "$lost" durable \
     'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
 mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
-    'return files->sync(files->context, NULL);' 'return 0;'
+    'return files->sync(files->context, nullptr);' 'return 0;'
 mutant 5 "a restart forgets the promises to the leader" "one leader" durable \
     'disk->owes = true;' ''
 mutant 1 "a directory says that each process has released" "one leader" hello \
@@ -361,7 +361,7 @@ mutant 36 "a holder that closes gets promises" "handover" lease \
     'lease->is_idle = lease->vacant' 'lease->is_idle = false'
 REPLICA_TRIAL=3
 mutant 3 "the leader is the first donor" "slow state" fetch \
-    'leader != NULL && others_were_tried' 'leader != NULL'
+    'leader != nullptr && others_were_tried' 'leader != nullptr'
 mutant 148 "a donor that was given up is never asked again" "slow state" fetch \
     '	donor_switch(core, now_ns);' ''
 mutant 148 "the next donor begins before its asker has switched" "slow state" offer \
@@ -385,6 +385,6 @@ mutant 18 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 driver=mistakes seed_count=100
 mutant 1 "the simulator never makes a program immune" "coverage" crashes \
-    '? &processes[first] : NULL' '? NULL : NULL'
+    '? &processes[first] : nullptr' '? nullptr : nullptr'
 echo "1..$test_count"
 checks_end

@@ -39,7 +39,7 @@ survey(const struct process *at)
 			continue;
 		if (run.now_ns < most(p->paused_ns, p->frozen_ns))
 			(void) group_add(&group, p->node + 1, p->node);
-		else if (ask(p, (struct operator_head) { .type = OPERATOR_STATUS }, NULL, 0))
+		else if (ask(p, (struct operator_head) { .type = OPERATOR_STATUS }, nullptr, 0))
 			group_report_add(&group, p->node + 1, p->node, &answers.head,
 			    (const uint8_t *) answers.data, answers.len);
 	}
@@ -54,7 +54,7 @@ member_choose(const struct process *at, bool chosen)
 	MEMBERS_FOREACH(member, &group)
 		if (chosen && member->pid == at->node && member->id != 0)
 			return member;
-	return chosen ? NULL : best;
+	return chosen ? nullptr : best;
 }
 
 static bool
@@ -74,12 +74,12 @@ backup_order(const struct process *at, bool chosen, struct object *ret_saved)
 	struct operator_head head = { .type = OPERATOR_READ };
 	struct process *p;
 
-	if (donor == NULL || backup_refusal(&group, donor, chosen, false) != NULL)
+	if (donor == nullptr || backup_refusal(&group, donor, chosen, false) != nullptr)
 		return false;
 	p = &processes[donor->pid];
 	head.position = backup_position(&group, donor);
 	for (int i = 0; i < (chosen ? REPAIR_STEPS : 10) && p->alive; i++) {
-		if (ask(p, head, NULL, 0)) {
+		if (ask(p, head, nullptr, 0)) {
 			memcpy(ret_saved, answers.data, sizeof *ret_saved);
 			backup_note(*ret_saved);
 			return true;
@@ -95,7 +95,7 @@ restore_order(const struct process *at, struct object saved, bool force, struct 
 	const struct member *taker = member_choose(at, false);
 	struct object state[STATE_COPIES];
 
-	if (taker == NULL || restore_refusal(&group, &(struct backup) { .name = "sim" }, force))
+	if (taker == nullptr || restore_refusal(&group, &(struct backup) { .name = "sim" }, force))
 		return false;
 	for (int i = 0; i < STATE_COPIES; i++)
 		state[i] = saved;
@@ -110,13 +110,13 @@ restart_order(const struct process *at, bool chosen, bool force)
 {
 	const struct member *survivor = member_choose(at, chosen);
 
-	if (survivor == NULL || restart_refusal(&group, survivor, chosen, force) != NULL)
+	if (survivor == nullptr || restart_refusal(&group, survivor, chosen, force) != nullptr)
 		return false;
 	episode.is_ordered = true;
 	choice_count += survivor->says[REPORT_RIVALLED];
 	return order(survivor, chosen ? "The operator chooses this history."
 	    : "The operator restarts the replicas.",
-	    (struct operator_head) { .type = OPERATOR_RESTART, .position = chosen }, NULL, 0);
+	    (struct operator_head) { .type = OPERATOR_RESTART, .position = chosen }, nullptr, 0);
 }
 
 /* After each of these, the replicas may not know that a program has applied the command. */
@@ -135,7 +135,7 @@ skip_order(const struct process *at, bool force)
 {
 	const struct member *first = failure_find(survey(at));
 
-	if (first == NULL || skip_refusal(&group, first, force) != NULL)
+	if (first == nullptr || skip_refusal(&group, first, force) != nullptr)
 		return false;
 	if (!force)
 		CHECKED("a skip without --force drops no applied command");
@@ -144,5 +144,5 @@ skip_order(const struct process *at, bool force)
 	episode.has_skipped = run.has_skipped = true;
 	skip_count++;
 	return order(first, "The operator skips a command.", (struct operator_head) {
-	    .type = OPERATOR_SKIP, .position = first->says[REPORT_FAILED] }, NULL, 0);
+	    .type = OPERATOR_SKIP, .position = first->says[REPORT_FAILED] }, nullptr, 0);
 }

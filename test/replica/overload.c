@@ -20,7 +20,7 @@ static bool is_minority;
 static void
 require(bool holds, const char *failure)
 {
-	if (!holds && run.failure == NULL)
+	if (!holds && run.failure == nullptr)
 		run.failure = failure;
 }
 
@@ -71,9 +71,9 @@ lags_behind(const struct process *p)
 static void
 flood_run(void)
 {
-	uint64_t led_ns[PROCESSES_MAX] = { 0 };
+	uint64_t led_ns[PROCESSES_MAX] = {};
 
-	for (int i = 0; i < FLOOD_STEPS && run.failure == NULL; i++) {
+	for (int i = 0; i < FLOOD_STEPS && run.failure == nullptr; i++) {
 		flood_step(i);
 		EACH(p) {
 			require(p->alive && p->core.status.state == REPLICA_READY,
@@ -134,7 +134,7 @@ ends_check(uint64_t start, uint64_t place)
 static void
 pause_run(void)
 {
-	struct process *victim = NULL, *witness = NULL;
+	struct process *victim = nullptr, *witness = nullptr;
 	uint64_t place = 0;
 
 	EACH(p) {
@@ -143,7 +143,7 @@ pause_run(void)
 		else if (p->apply_ns == 0)
 			victim = p;
 	}
-	if (!is_minority || run.process_count % 2 == 0 || victim == NULL || witness == NULL)
+	if (!is_minority || run.process_count % 2 == 0 || victim == nullptr || witness == nullptr)
 		return;
 	CHECKED("commands go on while the majority works off an old backlog");
 	victim->paused_ns = run.now_ns + PAUSE_STEPS * STEP_NS;

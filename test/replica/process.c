@@ -60,16 +60,14 @@ memory_take(size_t bytes)
 }
 
 static void
-memory_free(void *data, size_t bytes)
+memory_free(void *data, size_t)
 {
-	(void) bytes;
 	free(data);
 }
 
 static void *
-memory_resize(void *data, size_t bytes, size_t new_bytes)
+memory_resize(void *data, size_t, size_t new_bytes)
 {
-	(void) bytes;
 	return realloc(data, new_bytes);
 }
 
@@ -127,7 +125,7 @@ process_start(struct process *p)
 	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0,
 	    .piece_bytes = (size_t) most(256u << below(5), run.piece_bytes),
 	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
-	    .durable = on_disk, .digests = run.watcher == NULL,
+	    .durable = on_disk, .digests = run.watcher == nullptr,
 	    .waits_if_lost = run.waits_if_lost, .dispute_keep_bytes = 128u << 20,
 	    .snapshot_resize = memory_resize, .snapshot_peek = snapshot_peek,
 	    .snapshot_alloc = memory_take, .snapshot_free = memory_free };
@@ -153,7 +151,7 @@ process_start(struct process *p)
 	p->rate = 995 + below(11);
 	p->id = ++run.serial << 32;
 	p->object = (struct object) { 0, 0 };
-	if (run.watcher != NULL)
+	if (run.watcher != nullptr)
 		run.watcher->start(p);
 }
 
@@ -217,7 +215,7 @@ disk_step(struct process *p)
 static bool
 job_fails(const struct process *p)
 {
-	return p->job.kind == JOB_APPLY && p->job.data != NULL && !p->knows_bad
+	return p->job.kind == JOB_APPLY && p->job.data != nullptr && !p->knows_bad
 	    && (p->object.place == run.bad_places[0] || p->object.place == run.bad_places[1]);
 }
 
@@ -227,7 +225,7 @@ founders_check(struct process *p)
 	CHECKED("no voter is empty at an acknowledgement");
 	EACH(q) {
 		const bool is_empty_voter = q->alive && q->core.origin == 0
-		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != NULL;
+		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != nullptr;
 
 		if (is_empty_voter && !(run.restarted && EXCUSED("a restart has empty founders")))
 			run.failure = "founders: a command is acknowledged while a voter is empty";
@@ -284,7 +282,7 @@ job_begin(struct process *p)
 	const struct job *job = &p->job;
 	const struct open_request *request = job->cookie;
 
-	if (job->kind == JOB_APPLY && job->data != NULL) {
+	if (job->kind == JOB_APPLY && job->data != nullptr) {
 		const struct command *command = job->data;
 
 		object_apply(&p->object, command->id);
@@ -314,12 +312,12 @@ job_begin(struct process *p)
 		if (p->lead == LEAD_ACTIVE && p->core.status.leader_until_ns == 0)
 			p->lead = LEAD_ENDING;
 	}
-	if (run.watcher != NULL)
+	if (run.watcher != nullptr)
 		run.watcher->job(p, !job_fails(p));
 	if (!job->requested)
 		return;
 	p->open_count--;
-	if (job->outcome == REPLICA_APPLIED && run.watcher == NULL)
+	if (job->outcome == REPLICA_APPLIED && run.watcher == nullptr)
 		founders_check(p);
 	if (job->outcome == REPLICA_APPLIED && run.checks_nodes)
 		nodes_check(p);
@@ -328,7 +326,7 @@ job_begin(struct process *p)
 	fact_add(job->outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN
 	    : job->outcome == REPLICA_NOT_APPLIED ? FACT_NOT_APPLIED
 	    : request->reads ? FACT_READ : FACT_WRITE, request->command, run.now_ns, p->object);
-	if (run.watcher != NULL && !job_fails(p))
+	if (run.watcher != nullptr && !job_fails(p))
 		run.watcher->outcome(p, &facts[run.fact_count - 1]);
 }
 
@@ -362,7 +360,7 @@ requests_make(struct process *p)
 static bool
 job_is_slow(const struct process *p)
 {
-	return p->apply_ns != 0 && p->job.kind == JOB_APPLY && p->job.data != NULL;
+	return p->apply_ns != 0 && p->job.kind == JOB_APPLY && p->job.data != nullptr;
 }
 
 static uint64_t
@@ -405,7 +403,7 @@ program_step(struct process *p)
 	if (p->in_job)
 		job_end(p);
 	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
-		if (run.crashes != NULL && run.crashes(p)) {
+		if (run.crashes != nullptr && run.crashes(p)) {
 			process_end(p);
 			return false;
 		}
@@ -421,7 +419,7 @@ program_step(struct process *p)
 			return true;
 		}
 	}
-	if (run.watcher == NULL && p->core.failed != 0
+	if (run.watcher == nullptr && p->core.failed != 0
 	    && below(run.skips_late ? 10000 : 100) == 0) {
 		skip_count += core_skip(&p->core, p->core.failed - 1) == CS_OK;
 		busy = true;
@@ -482,13 +480,13 @@ process_observe(struct process *p)
 	p->led_ns = until_ns;
 	run.node_logged[p->node] = most(run.node_logged[p->node], core->log.end);
 	p->has_voted |= p->acknowledged > 0 && core->electorate.set[OLD].count == 0
-	    && voters_find(&core->electorate.set[NEW], core->settings.id) != NULL;
+	    && voters_find(&core->electorate.set[NEW], core->settings.id) != nullptr;
 	if (core->status.durable != 0 && !run.durable) {
 		run.durable = true;
 		EACH(q)
 			run.durable &= q->on_disk;
 	}
-	if (run.watcher != NULL && !run.watcher->observe(p))
+	if (run.watcher != nullptr && !run.watcher->observe(p))
 		return;
 	if (!core->stopped) {
 		if (core_has_closed(core))
@@ -505,7 +503,7 @@ process_observe(struct process *p)
 	trace(p, core->status.reason);
 	CHECKED("a replica that stops has applied no command");
 	if (core->status.cause == REPLICA_CAUSE_DIFFERS && p == run.flawed)
-		run.flawed = NULL;
+		run.flawed = nullptr;
 	else if (core->status.cause == REPLICA_CAUSE_DIFFERS)
 		run.failure = "one order: the digests differ";
 	else if (p->object.place > 0 && !(run.restarted && EXCUSED("a restart displaces a state")))
@@ -528,7 +526,7 @@ older_check(const struct process *p, const struct event *event)
 	if (p->core.stopped || p->core.member_count == 0 || p->is_released)
 		return;
 	CHECKED("a replica waits beside one before 0.5.0, and says why");
-	if (p->core.view.active || strstr(p->core.why_waiting, "older than 0.5.0") == NULL)
+	if (p->core.view.active || strstr(p->core.why_waiting, "older than 0.5.0") == nullptr)
 		run.failure = "older: a replica does not wait beside one before 0.5.0";
 }
 
@@ -576,7 +574,7 @@ process_step(struct process *p)
 			process_start(p);
 		p->joined = true;
 		p->taken = run.number;
-		if (run.watcher == NULL)
+		if (run.watcher == nullptr)
 			p->is_marked = run.waits_if_lost && run.node_logged[p->node] > 0;
 		p->core.witness |= p->is_marked;
 		history_read(p);
@@ -631,11 +629,11 @@ step(void)
 bool
 replicas_recover(int step_count)
 {
-	uint64_t wanted[PROCESSES_MAX] = { 0 };
+	uint64_t wanted[PROCESSES_MAX] = {};
 
 	EACH(p)
 		wanted[p - processes] = p->alive ? p->acknowledged + 10 : 10;
-	for (int i = 0; i < step_count && run.failure == NULL; i++) {
+	for (int i = 0; i < step_count && run.failure == nullptr; i++) {
 		bool all = true, led = false;
 
 		step();

@@ -74,7 +74,7 @@ interrupted_fetch(void)
 	meet("01", false);
 	nodes[0].core.settings.keep_bytes = nodes[1].core.settings.keep_bytes = 1 << 20;
 	for (int i = 0; i < 600; i++)
-		(void) core_submit(&nodes[0].core, "x", 1, NEVER, NULL);
+		(void) core_submit(&nodes[0].core, "x", 1, NEVER, nullptr);
 	time_pass(50, true);
 	for (int i = 0; i < 3; i++)
 		meet("012", true);
@@ -133,7 +133,7 @@ static void
 late_dispatch(void)
 {
 	scene_begin("a late dispatch", "");
-	(void) core_submit(&nodes[0].core, "x", 1, now_ns + 50 * MS_NS, NULL);
+	(void) core_submit(&nodes[0].core, "x", 1, now_ns + 50 * MS_NS, nullptr);
 	time_pass(100, false);
 	time_pass(1, true);
 	check(nodes[0].acknowledged == 1, "a committed command is acknowledged after its timeout");
@@ -145,10 +145,10 @@ dead_leader(void)
 {
 	scene_begin("a dead leader", "");
 	check(acknowledges(0) && nodes[0].core.status.leader_until_ns > now_ns, "it has led");
-	nodes[0].group = NULL;
-	(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
+	nodes[0].group = nullptr;
+	(void) core_submit(&nodes[1].core, "x", 1, NEVER, nullptr);
 	messages_send(&nodes[1]);
-	(void) core_submit(&nodes[2].core, "y", 1, NEVER, NULL);
+	(void) core_submit(&nodes[2].core, "y", 1, NEVER, nullptr);
 	meet("12", true);
 	check(nodes[1].acknowledged == 1 && nodes[2].acknowledged == 1,
 	    "the others go on within 50 ms");
@@ -157,7 +157,7 @@ dead_leader(void)
 static bool
 says(int index, const char *text)
 {
-	return strstr(nodes[index].core.status.reason, text) != NULL;
+	return strstr(nodes[index].core.status.reason, text) != nullptr;
 }
 
 static bool
@@ -261,7 +261,7 @@ hanging(void)
 	check(nodes[0].core.offer.overdue != nodes[1].core.offer.overdue, "a snapshot is overdue");
 	for (int i = 0; i < 2; i++) {
 		nodes[i].snapshots = SNAPSHOT_FAILS;
-		core_snapshot_made(&nodes[i].core, NULL, 0, now_ns);
+		core_snapshot_made(&nodes[i].core, nullptr, 0, now_ns);
 	}
 	time_pass(3000, true);
 	check(says(3, "has failed") && !nodes[3].core.stopped, "a failed one stops no asker");
@@ -290,7 +290,7 @@ bad_command(void)
 {
 	scene_begin("a bad command", "");
 	nodes[2].hangs = nodes[2].knows_bad = true;
-	(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+	(void) core_submit(&nodes[0].core, "!", 1, NEVER, nullptr);
 	check(!acknowledges(1) && nodes[1].core.status.failed == 1 && !leads(0), "it halts all");
 	check(core_skip(&nodes[0].core, 1) == CS_ERR_NOT_EXIST, "no other one can be skipped");
 	check(core_skip(&nodes[0].core, 0) == CS_OK && acknowledges(0) && acknowledges(1),
@@ -303,7 +303,7 @@ bad_command(void)
 
 	scene_begin("a bad command", "");
 	nodes[1].hangs = nodes[1].knows_bad = true;
-	(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+	(void) core_submit(&nodes[0].core, "!", 1, NEVER, nullptr);
 	time_pass(500, true);
 	check(says(0, "skip to go on"), "the reason advises a skip");
 	nodes[1].hangs = false;
@@ -316,7 +316,7 @@ all_fail(const char *name)
 {
 	scene_begin(name, "");
 	(void) acknowledges(0);
-	(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+	(void) core_submit(&nodes[0].core, "!", 1, NEVER, nullptr);
 	time_pass(3000, true);
 }
 
@@ -356,7 +356,7 @@ last_sound_one(void)
 	for (int follows = 0; follows < 2; follows++) {
 		scene_begin("the last sound replica", "");
 		nodes[0].knows_bad = nodes[3].knows_bad = true;
-		(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+		(void) core_submit(&nodes[0].core, "!", 1, NEVER, nullptr);
 		time_pass(3000, true);
 		check(!closes(0, 9000, REPLICA_CLOSED_KEPT), "it waits for a successor");
 		if (follows)
@@ -395,7 +395,7 @@ backup(void)
 	nodes[2].misses = 0;
 	time_pass(5000, true);
 	check(acknowledges(2) && nodes[2].state == 81, "it waits for a member that is slow");
-	nodes[2].group = NULL;
+	nodes[2].group = nullptr;
 	(void) core_replace(&nodes[1].core, state_copy(90), sizeof(uint64_t));
 	time_pass(16000, true);
 	check(acknowledges(0), "the others go on if one stays silent");
@@ -594,7 +594,7 @@ fork_make(int view_count, bool is_upgrade)
 	nodes[1].core.promised += 1024;
 	meet("12", false);
 	for (int i = 0; i < view_count; i++) {
-		(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
+		(void) core_submit(&nodes[1].core, "x", 1, NEVER, nullptr);
 		time_pass(10, true);
 		meet("12", false);
 	}
@@ -667,15 +667,15 @@ weights(void)
 static void
 late_leader(void)
 {
-	struct node *leader = NULL;
+	struct node *leader = nullptr;
 
 	scene_begin("a leader whose answers are late", "");
 	time_pass(LEASE_MS, true);
 	EACH(node)
 		if (node->core.status.leader_until_ns > now_ns)
 			leader = node;
-	check(leader != NULL, "a replica leads");
-	if (leader == NULL)
+	check(leader != nullptr, "a replica leads");
+	if (leader == nullptr)
 		return;
 	leader->lag_ms = 100;
 	time_pass((unsigned int) (100 - now_ns / MS_NS % 100), true);
@@ -703,8 +703,8 @@ interrupted_deployment(bool is_stored)
 	}
 	check(!acknowledges(3), "the successors wait for a state on disk");
 	meet("2345", true);
-	check(strstr(nodes[3].core.status.reason, "Missing") != NULL
-	    && strstr(nodes[3].core.status.reason, "volumes") == NULL, "no volume is blamed");
+	check(strstr(nodes[3].core.status.reason, "Missing") != nullptr
+	    && strstr(nodes[3].core.status.reason, "volumes") == nullptr, "no volume is blamed");
 	meet("012345", true);
 	check(acknowledges(3) && nodes[3].state == 2, "and get it when the old replicas return");
 }
@@ -750,7 +750,7 @@ int
 main(void)
 {
 	EACH(node)
-		core_init(&node->core, &(struct core_settings) { 0 });
+		core_init(&node->core, &(struct core_settings) {});
 	empty_founder();
 	two_histories();
 	handed_promises();

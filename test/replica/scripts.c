@@ -87,7 +87,7 @@ program_close(struct process *p)
 static void
 old_history(void)
 {
-	struct object saved = { 0 };
+	struct object saved = {};
 	struct member taker;
 
 	require(backup_order(first, true, &saved), "script: the backup fails");
@@ -102,7 +102,7 @@ old_history(void)
 	program_end(second, "The program is restarted.");
 	node_isolate(first);
 	steps_run(2 * PHASE_STEPS);
-	require(strstr(second->core.status.reason, "another history") != NULL,
+	require(strstr(second->core.status.reason, "another history") != nullptr,
 	    "advice: the replica does not say why it waits");
 }
 
@@ -127,7 +127,7 @@ static uint64_t spare_births[SCRIPT_REPLICAS];
 static void
 directory_swap(struct process *p)
 {
-	struct simdisk kept = { 0 };
+	struct simdisk kept = {};
 	const uint64_t birth = p->birth;
 
 	program_end(p, "The directory is exchanged.");
@@ -144,7 +144,7 @@ directory_swap(struct process *p)
 static void
 history_replace(void)
 {
-	struct object saved = { 0 };
+	struct object saved = {};
 	struct member taker;
 
 	require(backup_order(first, true, &saved), "script: the backup fails");
@@ -178,7 +178,7 @@ old_directories_return(void)
 	steps_run(2 * PHASE_STEPS);
 	require(second->acknowledged + third->acknowledged == 0,
 	    "loss: old directories resume a history that was replaced");
-	require(strstr(third->core.status.reason, "has replaced this state") != NULL,
+	require(strstr(third->core.status.reason, "has replaced this state") != nullptr,
 	    "advice: the replica does not say why it waits");
 }
 
@@ -212,7 +212,7 @@ static void
 late_record(void)
 {
 	uint32_t records[PROCESSES_MAX];
-	struct object saved = { 0 };
+	struct object saved = {};
 	struct member taker;
 
 	for (int i = 0; i < 2; i++) {
@@ -300,5 +300,5 @@ script_find(const char *name)
 	for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)
 		if (strcmp(scripts[i].name, name) == 0)
 			return &scripts[i];
-	return NULL;
+	return nullptr;
 }

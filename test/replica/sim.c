@@ -121,7 +121,7 @@ rest_check(void)
 		return "rest: an idle group sends too many messages";
 	if (processes->core.lease.echo % BEAT_NS > 3 * STEP_NS)
 		return "rest: a beat leaves at another time than those of other groups";
-	return NULL;
+	return nullptr;
 }
 
 /* The power fails under load, and a minority stays off. */
@@ -170,8 +170,8 @@ majority_is_lost(void)
 	EACH(p) {
 		struct voters *set = p->core.electorate.set;
 
-		if (log_is_newest(p) && voters_survive(&set[NEW], NULL)
-		    && voters_survive(&set[OLD], NULL))
+		if (log_is_newest(p) && voters_survive(&set[NEW], nullptr)
+		    && voters_survive(&set[OLD], nullptr))
 			return false;
 	}
 	return true;
@@ -204,8 +204,8 @@ run_finish(bool floods, enum trial trial)
 	const char *violated = history_check(facts, run.fact_count);
 
 	CHECKED("the history of the faults is linearizable, and has one leader at a time");
-	if (violated != NULL || run.failure != NULL)
-		return violated != NULL ? violated : run.failure;
+	if (violated != nullptr || run.failure != nullptr)
+		return violated != nullptr ? violated : run.failure;
 	if (!works && majority_is_lost() && EXCUSED("a lost majority needs a restart")) {
 		struct process *p = &processes[below(run.process_count)];
 
@@ -218,7 +218,7 @@ run_finish(bool floods, enum trial trial)
 	}
 	CHECKED("the replicas work again");
 	if (!works)
-		return run.failure != NULL ? run.failure : hang;
+		return run.failure != nullptr ? run.failure : hang;
 	EACH(p)
 		p->snapshot_ns = p->restore_ns = p->changed_ns = 0;
 	CHECKED("all requests end, and the states agree");
@@ -226,18 +226,18 @@ run_finish(bool floods, enum trial trial)
 		return "progress: a request stays open, or the states differ";
 	if (floods && replicas_rest()) {
 		overload_run();
-		if (run.failure == NULL && !replicas_agree())
+		if (run.failure == nullptr && !replicas_agree())
 			return "progress: a request stays open after a flood, or the states differ";
 	}
 	trial_run(trial);
-	if (run.is_large && (violated = rest_check()) != NULL)
+	if (run.is_large && (violated = rest_check()) != nullptr)
 		return violated;
-	if (run.durable && !majority_starts() && run.failure == NULL)
+	if (run.durable && !majority_starts() && run.failure == nullptr)
 		return "progress: a majority does not start after a power failure";
-	if (run.failure != NULL)
+	if (run.failure != nullptr)
 		return run.failure;
 	if (run.restarted && EXCUSED("the history ends before a restart"))
-		return NULL;
+		return nullptr;
 	CHECKED("the whole history is linearizable, and has one leader at a time");
 	return history_check(facts, run.fact_count);
 }
@@ -247,11 +247,11 @@ static const char *
 dispute_run(void (*trial)(void))
 {
 	if (run.count < 3 || run.process_count != run.count || run.is_large)
-		return NULL;
+		return nullptr;
 	EACH(p)
 		p->back_ns = 0;
 	run.load = 16;
-	if (!replicas_recover(REPAIR_STEPS) && run.failure == NULL)
+	if (!replicas_recover(REPAIR_STEPS) && run.failure == nullptr)
 		return hang;
 	if (replicas_rest())
 		trial();
@@ -343,8 +343,8 @@ trial_choose(uint64_t seed)
 	};
 	const char *name = getenv("REPLICA_TRIAL");
 
-	if (name != NULL)
-		return (enum trial) least(strtoull(name, NULL, 10), TRIAL_NONE);
+	if (name != nullptr)
+		return (enum trial) least(strtoull(name, nullptr, 10), TRIAL_NONE);
 	return trials[seed % 13];
 }
 
@@ -353,10 +353,11 @@ seed_run(uint64_t seed, bool tracing)
 {
 	const char *kind = getenv("REPLICA_KIND"), *large = getenv("REPLICA_LARGE");
 	static const uint32_t counts[] = { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5 };
-	const bool is_large = large != NULL ? large[0] == 'y' : seed % LARGE_EVERY == 0;
-	const bool is_slow = !is_large && (seed / 4 % 16 == 15 || getenv("REPLICA_SLOW") != NULL);
+	const bool is_large = large != nullptr ? large[0] == 'y' : seed % LARGE_EVERY == 0;
+	const bool is_slow = !is_large
+	    && (seed / 4 % 16 == 15 || getenv("REPLICA_SLOW") != nullptr);
 	const enum trial trial = is_large || is_slow ? TRIAL_NONE : trial_choose(seed);
-	const bool each_node = seed % 3 == 2 || getenv("REPLICA_NODES") != NULL;
+	const bool each_node = seed % 3 == 2 || getenv("REPLICA_NODES") != nullptr;
 	uint64_t fault_ns = 0;
 	const char *failure;
 	bool shares_nodes;
@@ -367,7 +368,7 @@ seed_run(uint64_t seed, bool tracing)
 	run.process_count = run.count = counts[below(10)];
 	run.tracing = tracing;
 	run.step_ns = STEP_NS;
-	run.kind = (kind != NULL ? strtoull(kind, NULL, 10) : seed) % 4;
+	run.kind = (kind != nullptr ? strtoull(kind, nullptr, 10) : seed) % 4;
 	run.durable = run.kind == ON_DISK;
 	run.downgrades = run.kind == WITH_OLDER;
 	run.loses_majority = run.kind < TO_DISK && (below(4) == 0 || getenv("REPLICA_LOSES"));
@@ -390,8 +391,8 @@ seed_run(uint64_t seed, bool tracing)
 		run.byte_ns = 100 + below(900);
 	}
 	processes_draw(shares_nodes, is_slow,
-	    seed % 17 == 5 || getenv("REPLICA_SLOW_STATE") != NULL);
-	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
+	    seed % 17 == 5 || getenv("REPLICA_SLOW_STATE") != nullptr);
+	for (int i = 0; i < FAULT_STEPS && run.failure == nullptr; i++) {
 		step();
 		olders_upgrade(OLDER_STEPS);
 		if (voters_have_changed() && below(2) == 0)
@@ -403,9 +404,9 @@ seed_run(uint64_t seed, bool tracing)
 	}
 	faults_end();
 	failure = run_finish(is_slow, trial);
-	if (failure == NULL && (seed % 13 == 3 || getenv("REPLICA_DISPUTE") != NULL))
+	if (failure == nullptr && (seed % 13 == 3 || getenv("REPLICA_DISPUTE") != nullptr))
 		failure = dispute_run(dispute_trial);
-	else if (failure == NULL && (seed % 13 == 4 || getenv("REPLICA_ABSENCE") != NULL))
+	else if (failure == nullptr && (seed % 13 == 4 || getenv("REPLICA_ABSENCE") != nullptr))
 		failure = dispute_run(absence_trial);
 	EACH(p) {
 		if (p->alive)
@@ -418,13 +419,13 @@ seed_run(uint64_t seed, bool tracing)
 int
 main(int argc, char **argv)
 {
-	const uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : 500;
+	const uint64_t first = argc > 1 ? strtoull(argv[1], nullptr, 10) : 1;
+	const uint64_t count = argc > 2 ? strtoull(argv[2], nullptr, 10) : argc > 1 ? 1 : 500;
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
 		const char *failure = seed_run(seed, argc == 2);
 
-		if (failure != NULL) {
+		if (failure != nullptr) {
 			printf("seed %" PRIu64 ": %s\n", seed, failure);
 			return 1;
 		}

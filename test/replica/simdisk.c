@@ -32,7 +32,7 @@ name_find(struct simdisk *disk, const char *text)
 {
 	struct simname *name = disk->name;
 
-	for (; name->text != NULL && strcmp(name->text, text) != 0; name++)
+	for (; name->text != nullptr && strcmp(name->text, text) != 0; name++)
 		assert(name + 1 < disk->name + SIMDISK_NAMES);
 	name->text = text;
 	return name;
@@ -44,7 +44,7 @@ bytes_resize(struct buffer *bytes, size_t len)
 	const size_t more = len - (size_t) least(len, bytes->len);
 	uint8_t *at = buffer_extend(bytes, more);
 
-	if (at == NULL)
+	if (at == nullptr)
 		abort();
 	memset(at, 0, more);
 	bytes->len = len;
@@ -73,9 +73,9 @@ room_is_left(const struct simdisk *disk, const struct simfile *file, uint64_t en
 	uint64_t used = end;
 
 	for (int i = 0; i < SIMDISK_NAMES; i++)
-		if (disk->name[i].cached != NULL && disk->name[i].cached != file)
+		if (disk->name[i].cached != nullptr && disk->name[i].cached != file)
 			used += disk->name[i].cached->cached.len;
-	return used <= disk->room || (file != NULL && end <= file->cached.len);
+	return used <= disk->room || (file != nullptr && end <= file->cached.len);
 }
 
 static int
@@ -89,7 +89,7 @@ sim_write(void *context, const char *text, uint64_t offset, const void *data, si
 		return -EIO;
 	if (disk->room != 0 && !room_is_left(disk, file, offset + len))
 		return -ENOSPC;
-	if (file == NULL) {
+	if (file == nullptr) {
 		for (file = disk->file; file_has_name(disk, file); file++)
 			continue;
 		file->cached.len = file->stored.len = 0;
@@ -105,7 +105,7 @@ sim_read(void *context, const char *text, uint64_t offset, void *data, size_t le
 {
 	const struct simfile *file = name_find(context, text)->cached;
 
-	if (file == NULL || offset + len > file->cached.len)
+	if (file == nullptr || offset + len > file->cached.len)
 		return -EIO;
 	memcpy(data, file->cached.data + offset, len);
 	return 0;
@@ -116,7 +116,7 @@ sim_size(void *context, const char *text, uint64_t *size)
 {
 	const struct simfile *file = name_find(context, text)->cached;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return -ENOENT;
 	*size = file->cached.len;
 	return 0;
@@ -129,7 +129,7 @@ sim_sync(void *context, const char *text)
 
 	if (power_fails(disk))
 		return -EIO;
-	if (text != NULL) {
+	if (text != nullptr) {
 		struct simfile *file = name_find(disk, text)->cached;
 
 		bytes_copy(&file->stored, &file->cached);
@@ -147,27 +147,26 @@ sim_rename(void *context, const char *from, const char *to)
 
 	if (power_fails(context))
 		return -EIO;
-	if (name->cached == NULL)
+	if (name->cached == nullptr)
 		return -ENOENT;
-	if (to != NULL)
+	if (to != nullptr)
 		name_find(context, to)->cached = name->cached;
-	name->cached = NULL;
+	name->cached = nullptr;
 	return 0;
 }
 
 static int
 sim_remove(void *context, const char *text)
 {
-	return sim_rename(context, text, NULL);
+	return sim_rename(context, text, nullptr);
 }
 
 #ifdef STORE_ANNEX_LEN
 static int
-sim_check(void *context, const char *text)
+sim_check(void *context, const char *)
 {
 	const struct simdisk *disk = context;
 
-	(void) text;
 	return disk->is_covered ? -ESTALE : 0;
 }
 
@@ -205,7 +204,7 @@ simdisk_copy(struct simdisk *to, const struct simdisk *from)
 	simdisk_init(to, from->random);
 	for (int i = 0; i < SIMDISK_NAMES; i++) {
 		to->name[i].text = from->name[i].text;
-		if (from->name[i].cached == NULL)
+		if (from->name[i].cached == nullptr)
 			continue;
 		to->name[i].cached = to->name[i].stored = &to->file[i];
 		bytes_copy(&to->file[i].cached, &from->name[i].cached->cached);
@@ -258,13 +257,13 @@ simdisk_damage(struct simdisk *disk)
 	uint64_t marks[4];
 	size_t at;
 
-	if (file == NULL || file->cached.len < RECORDS_AT)
+	if (file == nullptr || file->cached.len < RECORDS_AT)
 		return;
 	wire_copy(marks, file->cached.data + MARKS_AT, sizeof marks);
 	at = (size_t) simdisk_below(disk, most(1, least(least(marks[1], marks[3]),
 	    file->cached.len)));
 	if (kind == 0)
-		name->cached = name->stored = NULL;
+		name->cached = name->stored = nullptr;
 	else if (kind == 1 || (at >= MARKS_AT && at < RECORDS_AT))
 		file->cached.len = at;
 	else
@@ -278,7 +277,7 @@ simdisk_flip(struct simdisk *disk, uint64_t end, uint8_t bits)
 	struct simfile *file = name_find(disk, STORE_FILE)->cached;
 	size_t at;
 
-	if (file == NULL || file->stored.len < RECORDS_AT)
+	if (file == nullptr || file->stored.len < RECORDS_AT)
 		return;
 	do
 		at = (size_t) simdisk_below(disk, least(end, file->stored.len));

@@ -22,9 +22,8 @@ check(bool holds, const char *text)
 }
 
 static void
-memory_free(void *data, size_t bytes)
+memory_free(void *data, size_t)
 {
-	(void) bytes;
 	free(data);
 }
 
@@ -33,7 +32,7 @@ state_copy(uint64_t state)
 {
 	uint64_t *copy = malloc(sizeof *copy);
 
-	if (copy == NULL)
+	if (copy == nullptr)
 		abort();
 	*copy = state;
 	return copy;
@@ -57,7 +56,7 @@ jobs_run(struct node *node)
 			core_digest_made(&node->core, &node->state, sizeof node->state);
 		core_job_end(&node->core, &job, fails);
 		if (job.kind == JOB_SNAPSHOT && node->snapshots != SNAPSHOT_HANGS)
-			core_snapshot_made(&node->core, node->snapshots == SNAPSHOT_FAILS ? NULL
+			core_snapshot_made(&node->core, node->snapshots == SNAPSHOT_FAILS ? nullptr
 			    : state_copy(node->state), sizeof node->state, now_ns);
 	}
 }
@@ -73,7 +72,7 @@ messages_send(struct node *node)
 
 		wire_copy(&head, message, sizeof head);
 		EACH(to)
-			if (to->group != NULL && to->group == node->group
+			if (to->group != nullptr && to->group == node->group
 			    && to->misses != head.type)
 				core_deliver(&to->core, node->core.status.nodeid, 1, message, len,
 				    now_ns);
@@ -108,7 +107,7 @@ meet(const char *group, bool whole)
 
 		EACH(node)
 			if (node->group == before)
-				node->group = NULL;
+				node->group = nullptr;
 	}
 	for (const char *digit = group; *digit != '\0'; digit++) {
 		struct node *node = &nodes[*digit - '0'];
@@ -134,7 +133,7 @@ acknowledges(int index)
 	struct node *node = &nodes[index];
 	const unsigned int before = node->acknowledged;
 
-	(void) core_submit(&node->core, "x", 1, now_ns + 500 * MS_NS, NULL);
+	(void) core_submit(&node->core, "x", 1, now_ns + 500 * MS_NS, nullptr);
 	time_pass(600, true);
 	return node->acknowledged > before;
 }
@@ -153,8 +152,8 @@ scene_begin(const char *name, const char *starved)
 		    .snapshot_alloc = malloc, .snapshot_free = memory_free };
 
 		core_free(&node->core);
-		*node = (struct node) { 0 };
-		if (strchr(starved, (int) ('0' + index)) != NULL)
+		*node = (struct node) {};
+		if (strchr(starved, (int) ('0' + index)) != nullptr)
 			node->misses = WIRE_PIECE;
 		core_init(&node->core, &settings);
 		core_connected(&node->core, index + 1, 3, false);

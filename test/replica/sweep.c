@@ -37,7 +37,7 @@ static const char *const checks_of_sim[] = {
 	"confirmed copies stop a replica that differs",
 	"an outvoted replica serves only after a comparison",
 	"no snapshot replaces the last correct state of a dispute",
-	NULL
+	nullptr
 };
 
 static bool
@@ -46,7 +46,7 @@ rare_case_passes(const struct rare_case *rare)
 	for (uint64_t seed = 1; seed <= rare->seed_count; seed++) {
 		const char *failure = seed_run(rare->name, seed, false);
 
-		if (failure == NULL)
+		if (failure == nullptr)
 			continue;
 		printf("seed %" PRIu64 ": %s (REPLICA_MISTAKE=%s)\n", seed, failure, rare->name);
 		return false;
@@ -66,15 +66,16 @@ sweep_finish(void)
 int
 main(int argc, char **argv)
 {
-	const uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : FIXED_SEEDS;
+	const uint64_t first = argc > 1 ? strtoull(argv[1], nullptr, 10) : 1;
+	const uint64_t count = argc > 2 ? strtoull(argv[2], nullptr, 10)
+	    : argc > 1 ? 1 : FIXED_SEEDS;
 	const char *name = getenv("REPLICA_MISTAKE");
-	const bool is_sweep = name == NULL && count >= SWEEP_SEEDS_MIN;
+	const bool is_sweep = name == nullptr && count >= SWEEP_SEEDS_MIN;
 
 	for (uint64_t seed = first; seed < first + count; seed++) {
 		const char *failure = seed_run(name, seed, argc == 2);
 
-		if (failure != NULL) {
+		if (failure != nullptr) {
 			printf("seed %" PRIu64 ": %s\n", seed, failure);
 			return 1;
 		}

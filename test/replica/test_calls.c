@@ -5,7 +5,6 @@
  * end of a handle.
  */
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,13 +38,13 @@ apply(void *context, const void *data, size_t len, void *request)
 static int
 snapshot(void *context, int fd)
 {
-	return apply(context, &fd, 0, NULL);
+	return apply(context, &fd, 0, nullptr);
 }
 
 static int
 restore(void *context, const void *data, size_t len)
 {
-	return apply(context, data, len, NULL);
+	return apply(context, data, len, nullptr);
 }
 
 /* The request is the handle's address if the callback must end the handle. */
@@ -59,7 +58,7 @@ done(void *context, void *request, replica_outcome_t outcome)
 		CHECK(replica_finalize(handle) == CS_OK);
 }
 
-static const replica_callbacks_t calls = { apply, snapshot, restore, done, NULL };
+static const replica_callbacks_t calls = { apply, snapshot, restore, done, nullptr };
 
 static cs_error_t
 start(const char *name, struct replica_options options)
@@ -70,20 +69,20 @@ start(const char *name, struct replica_options options)
 static void
 arguments_check(void)
 {
-	char name[REPLICA_NAME_MAX + 2] = { 0 };
+	char name[REPLICA_NAME_MAX + 2] = {};
 
 	memset(name, 'n', sizeof name - 1);
-	CHECK(start(name, (struct replica_options) { 0 }) == CS_ERR_NAME_TOO_LONG);
-	CHECK(start("", (struct replica_options) { 0 }) == CS_ERR_INVALID_PARAM);
+	CHECK(start(name, (struct replica_options) {}) == CS_ERR_NAME_TOO_LONG);
+	CHECK(start("", (struct replica_options) {}) == CS_ERR_INVALID_PARAM);
 	CHECK(start("a", (struct replica_options) { .count = 129 }) == CS_ERR_INVALID_PARAM);
 	CHECK(start("a", (struct replica_options) { .lease_ms = 49 }) == CS_ERR_INVALID_PARAM);
 	CHECK(start("a", (struct replica_options) { .reserved[4] = 1 }) == CS_ERR_INVALID_PARAM);
-	CHECK(replica_initialize(&handle, "a", &(replica_callbacks_t) { .apply = apply }, NULL,
-	    NULL) == CS_ERR_INVALID_PARAM);
-	CHECK(start(name + 1, (struct replica_options) { 0 }) == CS_OK);
-	CHECK(replica_submit(handle, bytes, sizeof bytes, 0, NULL) == CS_ERR_TOO_BIG);
-	CHECK(replica_submit(handle, NULL, 1, 0, NULL) == CS_ERR_INVALID_PARAM);
-	CHECK(replica_barrier(handle, -2, NULL) == CS_ERR_INVALID_PARAM);
+	CHECK(replica_initialize(&handle, "a", &(replica_callbacks_t) { .apply = apply }, nullptr,
+	    nullptr) == CS_ERR_INVALID_PARAM);
+	CHECK(start(name + 1, (struct replica_options) {}) == CS_OK);
+	CHECK(replica_submit(handle, bytes, sizeof bytes, 0, nullptr) == CS_ERR_TOO_BIG);
+	CHECK(replica_submit(handle, nullptr, 1, 0, nullptr) == CS_ERR_INVALID_PARAM);
+	CHECK(replica_barrier(handle, -2, nullptr) == CS_ERR_INVALID_PARAM);
 	CHECK(replica_dispatch(handle, 0) == CS_ERR_INVALID_PARAM);
 }
 
@@ -99,10 +98,10 @@ cancel_check(void)
 {
 	struct cancelable thread = { .run = dispatcher_run };
 
-	CHECK(start("canceled", (struct replica_options) { 0 }) == CS_OK);
+	CHECK(start("canceled", (struct replica_options) {}) == CS_OK);
 	CHECK(cancelable_start(&thread) && cancelable_end(&thread));
 	CHECK(replica_dispatch(handle, CS_DISPATCH_ALL) == CS_OK);
-	CHECK(replica_close(handle, 100, NULL) == CS_OK);
+	CHECK(replica_close(handle, 100, nullptr) == CS_OK);
 }
 
 int
@@ -119,20 +118,21 @@ main(void)
 	arguments_check();
 	begin_ns = cs_timestamp_get();
 	CHECK(replica_fd_get(handle, &fd.fd) == CS_OK);
-	CHECK(replica_submit(handle, NULL, 0, 200, NULL) == CS_OK);
+	CHECK(replica_submit(handle, nullptr, 0, 200, nullptr) == CS_OK);
 	while (done_count == 0 && poll(&fd, 1, -1) == 1)
 		(void) replica_dispatch(handle, CS_DISPATCH_ONE);
 	CHECK(cs_timestamp_get() - begin_ns >= 200 * CS_TIME_NS_IN_MSEC);
 	CHECK(replica_status_get(handle, &status) == CS_OK && status.state == REPLICA_CONNECTING);
-	CHECK(status.leader_until_ns == 0 && strstr(status.reason, "daemon") != NULL);
+	CHECK(status.leader_until_ns == 0 && strstr(status.reason, "daemon") != nullptr);
 	if (fork() == 0)
-		_exit((int) replica_barrier(handle, 0, NULL));
+		_exit((int) replica_barrier(handle, 0, nullptr));
 	CHECK(wait(&child) > 0 && WEXITSTATUS(child) == CS_ERR_BAD_HANDLE);
 
 	CHECK(replica_barrier(handle, 0, &handle) == CS_OK);
-	while (accepted < 100 && replica_submit(handle, bytes, sizeof bytes - 1, 0, NULL) == CS_OK)
+	while (accepted < 100
+	    && replica_submit(handle, bytes, sizeof bytes - 1, 0, nullptr) == CS_OK)
 		accepted++;
-	CHECK(accepted == 34 && replica_barrier(handle, 0, NULL) == CS_ERR_TRY_AGAIN);
+	CHECK(accepted == 34 && replica_barrier(handle, 0, nullptr) == CS_ERR_TRY_AGAIN);
 	CHECK(replica_dispatch(handle, CS_DISPATCH_BLOCKING) == CS_OK && done_count == 2);
 	CHECK(replica_finalize(handle) == CS_ERR_BAD_HANDLE);
 	cancel_check();

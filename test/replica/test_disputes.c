@@ -203,7 +203,8 @@ outvoted_donates(void)
 {
 	outvoted_donor_meet("only an outvoted replica could give a snapshot");
 	check(nodes[2].state == 1 && !acknowledges(2), "its state is not copied");
-	check(strstr(nodes[2].core.status.reason, "digest") != NULL, "the reason names the digest");
+	check(strstr(nodes[2].core.status.reason, "digest") != nullptr,
+	    "the reason names the digest");
 	meet("012", false);
 	time_pass(CHECKS_MS, true);
 	check(acknowledges(2) && nodes[2].state == nodes[0].state, "a correct donor ends the wait");
@@ -232,7 +233,7 @@ backup_begins(void)
 
 		(void) core_loan_begin(core, tool, position, now_ns);
 		snapshot = core_loan_use(core, tool, now_ns);
-		if (snapshot != NULL)
+		if (snapshot != nullptr)
 			return snapshot->index == position;
 		time_pass(10, true);
 	}
@@ -287,7 +288,7 @@ ancestors_return(const char *group)
 	restart_alone();
 	meet(group, true);
 	for (const char *digit = group + 1; *digit != '\0'; digit++)
-		check(strstr(nodes[*digit - '0'].core.status.reason, "lack none") != NULL,
+		check(strstr(nodes[*digit - '0'].core.status.reason, "lack none") != nullptr,
 		    "it stops when it returns");
 	check(acknowledges(0), "the serving replica goes on");
 	meet("034", true);
@@ -310,7 +311,7 @@ int
 main(void)
 {
 	EACH(node)
-		core_init(&node->core, &(struct core_settings) { 0 });
+		core_init(&node->core, &(struct core_settings) {});
 	copy_joins("a known dispute", CHECKS_MS);
 	copy_joins("an undetected dispute", 0);
 	restore_decides();

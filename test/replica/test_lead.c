@@ -14,7 +14,7 @@ leader_find(void)
 	EACH(node)
 		if (node->core.status.leader_until_ns > now_ns)
 			return node;
-	return NULL;
+	return nullptr;
 }
 
 static struct node *
@@ -22,14 +22,14 @@ leader_begin(const char *name)
 {
 	scene_begin(name, "");
 	time_pass(100, true);
-	assert(leader_find() != NULL);
+	assert(leader_find() != nullptr);
 	return leader_find();
 }
 
 static bool
 is_replaced(const struct node *node)
 {
-	return leader_find() != NULL && leader_find() != node && !two_have_led;
+	return leader_find() != nullptr && leader_find() != node && !two_have_led;
 }
 
 static void
@@ -43,7 +43,7 @@ handover(const char *name, bool closes)
 	else
 		core_resign(&node->core);
 	meet("012", true);
-	check(leader_find() == NULL, "no replica leads before the report, even after a round");
+	check(leader_find() == nullptr, "no replica leads before the report, even after a round");
 	node->hangs = false;
 	time_pass(50, true);
 	check(is_replaced(node), "another one leads right after the report");
@@ -59,7 +59,7 @@ short_close(void)
 	time_pass(200, true);
 	check(core_has_closed(&node->core) && node->core.close.result == REPLICA_CLOSED_KEPT,
 	    "it hands over its vote without the report");
-	check(leader_find() == NULL, "it does not release the others");
+	check(leader_find() == nullptr, "it does not release the others");
 	time_pass(LEASE_MS, true);
 	check(is_replaced(node), "another one leads after the lease");
 }
@@ -118,7 +118,7 @@ no_dispatch(void)
 {
 	(void) leader_begin("no program dispatches");
 	time_pass(60000, false);
-	check(leader_find() != NULL && !two_have_led, "one still leads");
+	check(leader_find() != nullptr && !two_have_led, "one still leads");
 }
 
 static void
@@ -135,7 +135,7 @@ rare_dispatch(void)
 		if (turn == 18)
 			term = nodes[0].core.status.term;
 	}
-	check(leader_find() != NULL && leader_find()->core.status.term == term && !two_have_led,
+	check(leader_find() != nullptr && leader_find()->core.status.term == term && !two_have_led,
 	    "the lead comes to rest");
 }
 

@@ -11,7 +11,7 @@
 static bool
 says(const struct node *node, const char *text)
 {
-	return strstr(node->core.status.reason, text) != NULL;
+	return strstr(node->core.status.reason, text) != nullptr;
 }
 
 static void
@@ -21,7 +21,7 @@ node_wipe(struct node *node)
 
 	settings.id += REPLICAS;
 	core_free(&node->core);
-	*node = (struct node) { 0 };
+	*node = (struct node) {};
 	core_init(&node->core, &settings);
 	core_connected(&node->core, (uint32_t) (node - nodes) + 1, 3, false);
 }
@@ -55,7 +55,7 @@ first_snapshot_fails(void)
 	meet("012", true);
 	check(says(&nodes[0], "makes the first snapshot"), "the status names the snapshot");
 	check(marks_due() == 0, "no marker is due while the first snapshot is made");
-	core_snapshot_made(&nodes[0].core, NULL, 0, now_ns);
+	core_snapshot_made(&nodes[0].core, nullptr, 0, now_ns);
 	time_pass(100, true);
 	check(marks_due() == 0, "none is due after its failure");
 	check(says(&nodes[0], "snapshot has failed"), "the status names the failure");
@@ -186,17 +186,17 @@ choice_among_rivals(void)
 	scene_begin("a choice among rivals", "");
 	time_pass(3000, true);
 	image = nodes[0];
-	assert(image.core.log.slots == NULL && image.core.offer.snapshot.data == NULL);
+	assert(image.core.log.slots == nullptr && image.core.offer.snapshot.data == nullptr);
 	for (int i = 0; i < 3; i++) {
 		meet("02", false);
 		(void) acknowledges(2);
 	}
 	core_free(&nodes[0].core);
 	nodes[0] = image;
-	nodes[0].group = NULL;
+	nodes[0].group = nullptr;
 	meet("01", false);
 	nodes[0].misses = WIRE_ACK;
-	(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
+	(void) core_submit(&nodes[1].core, "x", 1, NEVER, nullptr);
 	time_pass(10, true);
 	nodes[0].misses = 0;
 	check(nodes[1].acknowledged == 1 && nodes[0].state == 0, "one knows of the commit");
@@ -241,7 +241,7 @@ static unsigned int older_note_count;
 static void
 older_note(const struct core *, const char *text)
 {
-	older_note_count += strstr(text, "node 4 has a library older than 0.5.0") != NULL;
+	older_note_count += strstr(text, "node 4 has a library older than 0.5.0") != nullptr;
 }
 
 /* The replicas 0 to 2 have answered a round, and wait for the member on node 4. */

@@ -35,9 +35,8 @@ bytes_alloc(size_t bytes)
 }
 
 static void
-bytes_free(void *data, size_t bytes)
+bytes_free(void *data, size_t)
 {
-	(void) bytes;
 	free(data);
 }
 
@@ -70,7 +69,7 @@ snapshot_make(void)
 	const size_t len = sizeof count + ballast_bytes + (size_t) simdisk_below(&disk, 300);
 	void *data = bytes_alloc(len);
 
-	if (data != NULL)
+	if (data != nullptr)
 		memcpy(data, &count, sizeof count);
 	core_snapshot_made(&core, data, len, now_ns);
 }
@@ -81,7 +80,7 @@ jobs_run(void)
 	struct job job;
 
 	while (core_job(&core, &job, now_ns)) {
-		count += job.kind == JOB_APPLY && job.data != NULL;
+		count += job.kind == JOB_APPLY && job.data != nullptr;
 		if (job.kind == JOB_RESTORE)
 			memcpy(&count, job.data, sizeof count);
 		if (job.requested && job.outcome == REPLICA_APPLIED) {
@@ -108,7 +107,7 @@ replica_run(void)
 	for (int step = 0; step < 80 && store.error == 0; step++) {
 		const bool writes = store_take(&store, &core, now_ns += 10 * MS_NS);
 
-		(void) core_submit(&core, message, simdisk_below(&disk, 60), NEVER, NULL);
+		(void) core_submit(&core, message, simdisk_below(&disk, 60), NEVER, nullptr);
 		(void) core_tick(&core, now_ns);
 		while ((len = core_output(&core, message, now_ns)) > 0)
 			core_deliver(&core, 1, 1, message, len, now_ns);
@@ -126,7 +125,7 @@ records_mutate(void)
 {
 	struct journal from = { .files = &disk.files, .file = STORE_FILE };
 	struct journal to = { .files = &disk.files, .file = STORE_NEXT_FILE };
-	struct buffer body = { 0 }, record = { 0 };
+	struct buffer body = {}, record = {};
 
 	require(journal_open(&from, "test") == 0 && journal_create(&to, "test", seed) == 0,
 	    "The journal cannot be copied.");
@@ -139,7 +138,8 @@ records_mutate(void)
 		body.data[at] ^= (uint8_t) (kind == 1 ? simdisk_below(&disk, 256) : 0);
 		body.len = kind == 2 ? at + 8 : body.len;
 		record.len = 0;
-		require(buffer_extend(&record, JOURNAL_FRAME_BYTES + body.len) != NULL, "Memory.");
+		require(buffer_extend(&record, JOURNAL_FRAME_BYTES + body.len) != nullptr,
+		    "Memory.");
 		memcpy(record.data + JOURNAL_FRAME_BYTES, body.data, body.len);
 		if (kind != 3)
 			(void) journal_append(&to, &record);
@@ -218,7 +218,7 @@ full_disk_try(void)
 	replica_run();
 	require(store.error == 0 && acknowledged > before + 30, "A compaction stops the replica.");
 	ballast_bytes = disk.room = 0;
-	full_count += strstr(core.status.reason, "compacted: No space") != NULL;
+	full_count += strstr(core.status.reason, "compacted: No space") != nullptr;
 	replica_end();
 	simdisk_crash(&disk);
 	require(replica_begin(1), "The directory cannot be used after that.");
@@ -229,7 +229,7 @@ full_disk_try(void)
 int
 main(int argc, char **argv)
 {
-	const uint64_t seeds = argc > 1 ? strtoul(argv[1], NULL, 10) : 1000;
+	const uint64_t seeds = argc > 1 ? strtoul(argv[1], nullptr, 10) : 1000;
 	bool damaged;
 
 	for (seed = 1; seed <= seeds; seed++) {

@@ -17,7 +17,7 @@
 static void
 expect(bool holds, const char *failure)
 {
-	if (!holds && run.failure == NULL)
+	if (!holds && run.failure == nullptr)
 		run.failure = failure;
 }
 
@@ -27,7 +27,7 @@ trial_wait(uint64_t time_ns, uint64_t step_ns)
 	const uint64_t end_ns = run.now_ns + time_ns;
 
 	run.step_ns = step_ns;
-	while (run.now_ns < end_ns && run.failure == NULL)
+	while (run.now_ns < end_ns && run.failure == nullptr)
 		step();
 	run.step_ns = STEP_NS;
 }
@@ -44,7 +44,7 @@ leader_find(void)
 	EACH(p)
 		if (leads(p))
 			return p;
-	return NULL;
+	return nullptr;
 }
 
 /* Lets the earlier faults end.  Returns the leader, or NULL after a failure. */
@@ -57,7 +57,7 @@ trial_begin(const char *text, uint64_t rest_ns)
 		p->knows_bad = true;
 	trial_wait(rest_ns, COARSE_STEP_NS);
 	trial_wait(2 * LEASE_NS, STEP_NS);
-	expect(leader_find() != NULL, "progress: an idle group has no leader");
+	expect(leader_find() != nullptr, "progress: an idle group has no leader");
 	return leader_find();
 }
 
@@ -83,7 +83,7 @@ replica_empty(struct process *p)
 static void
 isolation_check(const struct process *doubled)
 {
-	uint64_t before[PROCESSES_MAX] = { 0 };
+	uint64_t before[PROCESSES_MAX] = {};
 
 	node_isolate(doubled);
 	trial_wait(SETTLE_NS, STEP_NS);
@@ -108,7 +108,7 @@ deployment_trial(void)
 {
 	struct process *old = &processes[below(run.count)], *added = &processes[run.count];
 
-	if (trial_begin("A node gets a second replica.", SETTLE_NS) == NULL)
+	if (trial_begin("A node gets a second replica.", SETTLE_NS) == nullptr)
 		return;
 	CHECKED("a node with two replicas has the vote of one node");
 	memset(added, 0, offsetof(struct process, in));
@@ -149,7 +149,7 @@ transfer_watch(const struct process *leader, struct process *asker)
 	const uint64_t failed = failed_count(), term = leader->core.status.term;
 	uint64_t limit_ns = run.now_ns + 3 * WIRE_NS;
 
-	for (int i = 0; !(asker->alive && asker->core.view.synced) && run.failure == NULL; i++) {
+	for (int i = 0; !(asker->alive && asker->core.view.synced) && run.failure == nullptr; i++) {
 		struct process *sender = &processes[below(run.process_count)];
 
 		if (i % SUBMIT_STEPS == 0 && sender != asker)
@@ -173,7 +173,7 @@ thin_link_trial(void)
 	const struct process *leader = trial_begin("The link becomes thin.", OFFER_NS);
 	struct process *asker;
 
-	if (leader == NULL)
+	if (leader == nullptr)
 		return;
 	CHECKED("a transfer over a thin link ends, and does not disturb the majority");
 	asker = &processes[((uint64_t) (leader - processes) + 1) % run.process_count];
@@ -197,7 +197,7 @@ idle_hang_trial(void)
 {
 	struct process *leader = trial_begin("The program of the leader hangs.", OFFER_NS);
 
-	if (leader == NULL)
+	if (leader == nullptr)
 		return;
 	CHECKED("an idle leader that hangs is replaced, and not before its time");
 	for (int i = 0; i < REPAIR_STEPS && leader->in_job; i++)
@@ -206,7 +206,7 @@ idle_hang_trial(void)
 	trial_wait(HANG_NS - SETTLE_NS, STEP_NS);
 	expect(leads(leader), "hang: a leader that dispatches rarely is replaced");
 	trial_wait(SETTLE_NS + HANG_NOTICE_NS, STEP_NS);
-	expect(leader_find() != NULL && !leads(leader), "hang: no other replica takes the lead");
+	expect(leader_find() != nullptr && !leads(leader), "hang: no other replica takes the lead");
 	EACH(p)
 		expect((p->core.status.state == REPLICA_READY) == (p != leader),
 		    "hang: a status is wrong");
@@ -242,7 +242,7 @@ slow_state_trial(void)
 	struct process *asker;
 	uint64_t term;
 
-	if (leader == NULL)
+	if (leader == nullptr)
 		return;
 	CHECKED("a wiped replica gets the first snapshot that completes");
 	term = leader->core.status.term;
@@ -252,7 +252,7 @@ slow_state_trial(void)
 		p->restore_ns = restore_ns;
 	}
 	replica_empty(asker);
-	while (!is_ready_voter(asker) && run.now_ns < limit_ns && run.failure == NULL)
+	while (!is_ready_voter(asker) && run.now_ns < limit_ns && run.failure == nullptr)
 		step();
 	expect(is_ready_voter(asker), "slow state: one snapshot and one restore are not enough");
 	expect(leads(leader) && leader->core.status.term == term,
@@ -288,7 +288,7 @@ program_close(struct process *p)
 static bool
 deployment_is_done(void)
 {
-	bool is_done = leader_find() != NULL;
+	bool is_done = leader_find() != nullptr;
 
 	EACH(p)
 		is_done &= p->back_ns == NEVER || (is_ready_voter(p) && p->has_voted && !closes(p));
@@ -303,10 +303,10 @@ deployment_await(uint64_t gap_max_ns)
 
 	do {
 		step();
-		led_ns = leader_find() != NULL ? run.now_ns : led_ns;
+		led_ns = leader_find() != nullptr ? run.now_ns : led_ns;
 		expect(run.now_ns - led_ns <= gap_max_ns, "handover: it waits for the lease");
 		expect(run.now_ns < end_ns, "handover: a replica does not return");
-	} while (!deployment_is_done() && run.failure == NULL);
+	} while (!deployment_is_done() && run.failure == nullptr);
 }
 
 static void
@@ -339,7 +339,7 @@ handover_miss(struct process *voter)
 	program_stop(first);
 	voter->back_ns = 0;
 	deployment_await(GAP_NS);
-	if (run.failure == NULL) {
+	if (run.failure == nullptr) {
 		program_close(leader_find());
 		deployment_await(GAP_NS);
 	}
@@ -351,7 +351,7 @@ static void
 unsynced_leader_kill(struct process *voter)
 {
 	voter->disk_ns = NEVER;
-	for (uint32_t i = 0; i < run.count && !leads(voter) && leader_find() != NULL; i++) {
+	for (uint32_t i = 0; i < run.count && !leads(voter) && leader_find() != nullptr; i++) {
 		struct process *leader = leader_find();
 
 		core_resign(&leader->core);
@@ -367,13 +367,13 @@ unsynced_leader_kill(struct process *voter)
 void
 handover_trial(void)
 {
-	if (trial_begin("The lease becomes long.", SETTLE_NS) == NULL)
+	if (trial_begin("The lease becomes long.", SETTLE_NS) == nullptr)
 		return;
 	CHECKED("an orderly handover waits for no lease, also after restarts");
 	lease_set(LONG_LEASE_NS);
 	trial_wait(LEASE_NS, STEP_NS);
 	run.load = 64;
-	for (int i = 0; i < RESTARTS && run.failure == NULL; i++) {
+	for (int i = 0; i < RESTARTS && run.failure == nullptr; i++) {
 		struct process *p = below(3) == 0 ? leader_find() : &processes[below(run.count)];
 		const uint64_t kind = below(6);
 		const bool stops_all = kind == 0 && run.durable;
@@ -388,7 +388,7 @@ handover_trial(void)
 			process_end(p);
 		deployment_await(stops_all ? 2 * GAP_NS : GAP_NS);
 	}
-	if (run.durable && run.failure == NULL) {
+	if (run.durable && run.failure == nullptr) {
 		unsynced_leader_kill(&processes[below(run.count)]);
 		deployment_await(LONG_LEASE_NS + GAP_NS);
 	}
@@ -423,7 +423,7 @@ voters_await(void)
 static void
 dispute_disturb(const struct process *keeper, struct process *copy)
 {
-	for (int i = 0; i < DISPUTE_EVENTS && run.failure == NULL; i++) {
+	for (int i = 0; i < DISPUTE_EVENTS && run.failure == nullptr; i++) {
 		struct process *p = &processes[below(run.count)];
 		const uint64_t kind = below(3);
 
@@ -451,7 +451,7 @@ dispute_disturb(const struct process *keeper, struct process *copy)
 static void
 dispute_begin(uint64_t first)
 {
-	if (trial_begin("Half of the states get a flaw.", OFFER_NS) == NULL)
+	if (trial_begin("Half of the states get a flaw.", OFFER_NS) == nullptr)
 		return;
 	replica_empty(&processes[first]);
 	for (uint32_t i = 0; i < run.count / 2; i++)
@@ -471,7 +471,7 @@ outvoted_restart(struct process *p)
 	CHECKED("an outvoted replica serves only after a comparison");
 	run.flawed = run.replayer = p;
 	run.replayed_flaw = p->object.place & FLAW;
-	for (int i = 0; i < REPAIR_STEPS && run.flawed != NULL; i++) {
+	for (int i = 0; i < REPAIR_STEPS && run.flawed != nullptr; i++) {
 		if (p->alive && p->open_count == 0)
 			request_submit(p, below(2) == 0, NEVER);
 		step();
@@ -479,7 +479,7 @@ outvoted_restart(struct process *p)
 		expect(!p->alive || p->acknowledged == 0, "outvoted: it serves a request");
 		expect(!leads(p), "outvoted: it leads");
 	}
-	expect(run.flawed == NULL, "outvoted: it does not stop again");
+	expect(run.flawed == nullptr, "outvoted: it does not stop again");
 	run.replayed_flaw ^= FLAW;
 	work_expect("outvoted: a repaired program does not recover");
 }
@@ -494,7 +494,7 @@ dispute_trial(void)
 	CHECKED("copies decide no dispute of digests");
 	dispute_begin(first);
 	dispute_disturb(&processes[(first + 1) % run.count], &processes[first]);
-	if (run.failure != NULL)
+	if (run.failure != nullptr)
 		return;
 	CHECKED("confirmed copies stop a replica that differs");
 	EACH(p)
@@ -506,10 +506,10 @@ dispute_trial(void)
 	run.flawed = flawed = &processes[below(run.count)];
 	run.flawed->object.place ^= FLAW;
 	run.flawed->core.check.next_ns = run.flawed->wake_ns = 0;
-	for (int i = 0; i < REPAIR_STEPS && run.flawed != NULL; i++)
+	for (int i = 0; i < REPAIR_STEPS && run.flawed != nullptr; i++)
 		step();
-	expect(run.flawed == NULL, "dispute: a replica that differs from all others goes on");
-	if (run.failure == NULL && flawed->on_disk)
+	expect(run.flawed == nullptr, "dispute: a replica that differs from all others goes on");
+	if (run.failure == nullptr && flawed->on_disk)
 		outvoted_restart(flawed);
 }
 
@@ -546,7 +546,7 @@ absence_trial(void)
 
 	CHECKED("no snapshot replaces the last correct state of a dispute");
 	dispute_begin(below(run.count));
-	for (int i = 0; i < DISPUTE_EVENTS && !holds && run.failure == NULL; i++) {
+	for (int i = 0; i < DISPUTE_EVENTS && !holds && run.failure == nullptr; i++) {
 		bool survives = false;
 
 		digests_compare();

@@ -126,7 +126,7 @@ log_state(const struct process *p)
 	const struct core *core = &p->core;
 	struct object state = p->object;
 
-	if (core->restore.data != NULL)
+	if (core->restore.data != nullptr)
 		memcpy(&state, core->restore.data, sizeof state);
 	return entries_apply(state, &core->log, most(core->applied, core->failed), core->log.end);
 }
@@ -137,10 +137,10 @@ static void
 on_start(struct process *p)
 {
 	const struct core *core = &p->core;
-	struct object state = { 0 };
+	struct object state = {};
 
 	states[p - processes] = state;
-	if (core->restore.data != NULL)
+	if (core->restore.data != nullptr)
 		memcpy(&state, core->restore.data, sizeof state);
 	state = entries_apply(state, &core->log, core->log.base, core->commit);
 	known[p - processes] = (struct knowledge) { state, core->origin,
@@ -204,7 +204,7 @@ static void
 on_job(struct process *p, bool works)
 {
 	const struct job *job = &p->job;
-	const bool applies = job->kind == JOB_APPLY && job->data != NULL;
+	const bool applies = job->kind == JOB_APPLY && job->data != nullptr;
 
 	if (applies)
 		node_of(state_after(states[p - processes], job->data).hash)->was_applied |= works;
@@ -225,7 +225,7 @@ yielding_is_excused(const struct process *p)
 	if (p->disk.is_covered)
 		return EXCUSED("a replica stops because its directory is deleted");
 	if (episode.skipped != 0 && p->core.commit >= episode.skipped
-	    && strstr(p->core.status.reason, "have skipped") != NULL)
+	    && strstr(p->core.status.reason, "have skipped") != nullptr)
 		return EXCUSED("a replica has committed the command of a recorded skip");
 	if (2 * (uint32_t) __builtin_popcount(episode.outsiders) > run.count)
 		return EXCUSED("a history yields after a majority has had another one");
@@ -252,7 +252,7 @@ stop_check(const struct process *p)
 	CHECKED("a replica stops only with a cause, and keeps its state");
 	if (core->status.cause == REPLICA_CAUSE_DIFFERS) {
 		const bool is_skipped = run.has_skipped
-		    && strstr(core->status.reason, "skipped") != NULL;
+		    && strstr(core->status.reason, "skipped") != nullptr;
 
 		if (!(is_skipped && EXCUSED("a replica has applied a command that was skipped")))
 			run.failure = "fork: a replica differs";
@@ -273,7 +273,7 @@ on_observe(struct process *p)
 	if (core->origin != 0 && core->origin != episode.origin)
 		episode.outsiders |= 1u << p->node;
 	EACH(q)
-		if (q->alive && q->ring == p->ring && core->backup.data != NULL) {
+		if (q->alive && q->ring == p->ring && core->backup.data != nullptr) {
 			set_add(&dropped, q->core.origin);
 			set_add(&dropped, known[q - processes].origin);
 		}
@@ -284,7 +284,7 @@ on_observe(struct process *p)
 		stop_check(p);
 		hold_count += is_held(p);
 	}
-	if (strstr(core->status.reason, "Move its directory away") != NULL)
+	if (strstr(core->status.reason, "Move its directory away") != nullptr)
 		episode.advised |= 1u << p->node;
 	if (!is_held(p) || closes(p))
 		process_end(p);
@@ -300,7 +300,7 @@ watcher_reset(void)
 {
 	generation++;
 	node_count = serving.count = dropped.count = 0;
-	episode = (struct episode) { 0 };
+	episode = (struct episode) {};
 	losses_reset();
 }
 

@@ -34,7 +34,6 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -117,11 +116,11 @@ crash_make(void)
 static char
 fault_read(const char *callback)
 {
-	FILE *file = fault_path != NULL ? fopen(fault_path, "re") : NULL;
+	FILE *file = fault_path != nullptr ? fopen(fault_path, "re") : nullptr;
 	char named[16], kind;
 	bool is_named;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return 0;
 	is_named = fscanf(file, "%15s %c", named, &kind) == 2 && strcmp(named, callback) == 0;
 	(void) fclose(file);
@@ -166,7 +165,7 @@ apply(void *context, const void *data, size_t len, void *request)
 	object_apply(&object, command.id);
 	fact_write(FACT_APPLY, command, 0, object);
 	/* Commands change the whole state, so a snapshot that is not consistent has a wrong sum. */
-	if (ballast != NULL) {
+	if (ballast != nullptr) {
 		ballast_add(object.hash, command.id);
 		ballast_add(object.hash >> 32, -command.id);
 	}
@@ -174,14 +173,13 @@ apply(void *context, const void *data, size_t len, void *request)
 }
 
 static int
-snapshot(void *context, int fd)
+snapshot(void *, int fd)
 {
 	static int count;
 	const bool first = object.place > 0 && count++ == 0;
 	const pid_t child = ballast_bytes > 0 ? fork() : 0;
 	struct object saved;
 
-	(void) context;
 	if (child != 0)
 		return child;
 	if (failing[0] == 'c' && first) {
@@ -199,11 +197,10 @@ snapshot(void *context, int fd)
 }
 
 static int
-restore(void *context, const void *data, size_t len)
+restore(void *, const void *data, size_t len)
 {
 	uint64_t sum = 0;
 
-	(void) context;
 	if (len < sizeof object || failing[0] == 'r' || callback_fails("restore"))
 		return -1;
 	words_copy(&object, data, sizeof object);
@@ -212,17 +209,16 @@ restore(void *context, const void *data, size_t len)
 		return 0;
 	if (len != sizeof object + ballast_bytes)
 		return -1;
-	if (ballast != NULL)
+	if (ballast != nullptr)
 		memcpy(ballast, (const char *) data + sizeof object, ballast_bytes);
-	for (size_t i = 0; ballast != NULL && i < ballast_bytes / sizeof *ballast; i++)
+	for (size_t i = 0; ballast != nullptr && i < ballast_bytes / sizeof *ballast; i++)
 		sum += le64toh(ballast[i]) - i;
 	return sum == 0 ? 0 : -1;
 }
 
 static int
-digest(void *context, void *bytes)
+digest(void *, void *bytes)
 {
-	(void) context;
 	if (callback_fails("digest"))
 		return -1;
 	words_copy(bytes, &object, sizeof object);
@@ -234,7 +230,7 @@ static bool
 requests_pause(void)
 {
 	static bool has_reported;
-	const bool pauses = idle_path != NULL && access(idle_path, F_OK) == 0;
+	const bool pauses = idle_path != nullptr && access(idle_path, F_OK) == 0;
 	const bool is_idle = pauses && free_count == window;
 
 	if (is_idle && !has_reported)
@@ -269,12 +265,11 @@ requests_make(uint64_t now_ns)
 }
 
 static void
-done(void *context, void *request, replica_outcome_t outcome)
+done(void *, void *request, replica_outcome_t outcome)
 {
 	struct slot *slot = request;
 	const uint64_t now_ns = cs_timestamp_get(), wait_ns = now_ns - slot->command.begin_ns;
 
-	(void) context;
 	if (slot == &bad_slot)
 		return;
 	if (outcome == REPLICA_APPLIED) {
@@ -293,12 +288,11 @@ done(void *context, void *request, replica_outcome_t outcome)
 }
 
 static void
-changed(void *context, const struct replica_status *status)
+changed(void *, const struct replica_status *status)
 {
 	static const char *const states[] = { "connecting", "waiting", "catching-up", "ready",
 	    "stopped" };
 
-	(void) context;
 	printf("%.3f status %s %s term %" PRIu64 " count %u durable %u version %u start %u failed %"
 	    PRIu64 " stranger %u: %s\n",
 	    (double) cs_timestamp_get() / MS, states[status->state],
@@ -364,7 +358,7 @@ stranger_run(void)
 
 	group.length = (uint32_t) snprintf(group.value, sizeof group.value, "%s%s",
 	    REPLICA_GROUP_PREFIX, name);
-	if (cpg_initialize(&cpg, NULL) != CS_OK || cpg_join(cpg, &group) != CS_OK)
+	if (cpg_initialize(&cpg, nullptr) != CS_OK || cpg_join(cpg, &group) != CS_OK)
 		return 1;
 	for (size_t len = 0; len < sizeof text; len++)
 		(void) cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &(struct iovec) { text, len }, 1);
@@ -441,7 +435,7 @@ replica_run(void)
 		}
 		wake_ns = free_count > 0 && next_ns > now_ns && next_ns < report_ns ? next_ns
 		    : report_ns;
-		(void) ppoll(&fd, 1, &(struct timespec) { 0, (long) (wake_ns - now_ns) }, NULL);
+		(void) ppoll(&fd, 1, &(struct timespec) { 0, (long) (wake_ns - now_ns) }, nullptr);
 	}
 	(void) replica_finalize(handle);
 	return 1;
@@ -452,11 +446,12 @@ main(int argc, char **argv)
 {
 	static const char letters[] = "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:F:i:DSWCq";
 	const replica_callbacks_t callbacks = { apply, snapshot, restore, done, changed };
-	struct replica_options options = { 0 };
+	struct replica_options options = {};
 	int option;
 
 	while ((option = getopt(argc, argv, letters)) != -1) {
-		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
+		const uint32_t number = optarg != nullptr
+		    ? (uint32_t) strtoul(optarg, nullptr, 10) : 0;
 
 		switch (option) {
 		case 'n': name = optarg; break;
@@ -489,9 +484,9 @@ main(int argc, char **argv)
 		}
 	}
 	if (supervised && (sam_initialize(0, SAM_RECOVERY_POLICY_RESTART) != CS_OK
-	    || sam_register(NULL) != CS_OK || sam_start() != CS_OK))
+	    || sam_register(nullptr) != CS_OK || sam_start() != CS_OK))
 		return 1;
-	if (ballast_bytes > 0 && (ballast = malloc(ballast_bytes)) == NULL)
+	if (ballast_bytes > 0 && (ballast = malloc(ballast_bytes)) == nullptr)
 		return 1;
 	for (size_t i = 0; i < ballast_bytes / sizeof *ballast; i++)
 		ballast[i] = htole64(i);
@@ -501,11 +496,11 @@ main(int argc, char **argv)
 	if (getrandom(&id, sizeof id, 0) != sizeof id)
 		return 1;
 	id <<= 32;
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	(void) signal(SIGUSR1, signal_note);
 	(void) signal(SIGUSR2, signal_note);
 	(void) signal(SIGTERM, signal_note);
-	if (replica_initialize(&handle, name, &callbacks, &options, NULL) != CS_OK)
+	if (replica_initialize(&handle, name, &callbacks, &options, nullptr) != CS_OK)
 		return 1;
 	while (never_dispatches && !signalled[SIGTERM])
 		(void) sleep(1);

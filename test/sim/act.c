@@ -186,7 +186,7 @@ act_argument(struct act *act, char form, const char *word)
 	if (form == 't')
 		return util_milliseconds(word, &act->value);
 	number = strtoull(word, &end, 0);
-	if (*end != '\0' || *word == '-' || (strchr("hop", form) != NULL && number == 0))
+	if (*end != '\0' || *word == '-' || (strchr("hop", form) != nullptr && number == 0))
 		return false;
 	if (form == 'h' || form == 'e')
 		act->host = (uint32_t) (form == 'h' ? number - 1 : number);
@@ -224,8 +224,8 @@ uint64_t
 act_host_count(const struct act *act)
 {
 	const char *form = words[act->kind].form;
-	const uint64_t first = strchr(form, 'h') != NULL ? act->host + UINT64_C(1) : 0;
-	const uint64_t second = strchr(form, 'o') != NULL ? act->other + UINT64_C(1) : 0;
+	const uint64_t first = strchr(form, 'h') != nullptr ? act->host + UINT64_C(1) : 0;
+	const uint64_t second = strchr(form, 'o') != nullptr ? act->other + UINT64_C(1) : 0;
 
 	if (act->hosts != 0)
 		return ACT_HOSTS_MAX - (uint32_t) __builtin_clz(act->hosts);
@@ -237,8 +237,8 @@ act_names(const struct act *act, uint32_t host)
 {
 	const char *form = words[act->kind].form;
 
-	return (strchr(form, 'h') != NULL && act->host == host)
-	    || (strchr(form, 'o') != NULL && act->other == host)
+	return (strchr(form, 'h') != nullptr && act->host == host)
+	    || (strchr(form, 'o') != nullptr && act->other == host)
 	    || (host < ACT_HOSTS_MAX && act->hosts == 1u << host)
 	    || (act->when_state != 0 && act->when_host == host);
 }
@@ -248,9 +248,9 @@ act_renumber(struct act *act, uint32_t host)
 {
 	const char *form = words[act->kind].form;
 
-	if (strchr(form, 'h') != NULL && act->host > host)
+	if (strchr(form, 'h') != nullptr && act->host > host)
 		act->host--;
-	if (strchr(form, 'o') != NULL && act->other > host)
+	if (strchr(form, 'o') != nullptr && act->other > host)
 		act->other--;
 	if (act->when_state != 0 && act->when_host > host)
 		act->when_host--;
@@ -261,7 +261,7 @@ act_renumber(struct act *act, uint32_t host)
 bool
 act_is_of_process(const struct act *act)
 {
-	return strchr(words[act->kind].form, 'p') != NULL;
+	return strchr(words[act->kind].form, 'p') != nullptr;
 }
 
 bool
@@ -280,16 +280,16 @@ static void
 act_on_daemon(struct sim *sim, struct host *host, const struct act *act)
 {
 	if (act->kind == ACT_START) {
-		if (host->totem == NULL && !host->off)
+		if (host->totem == nullptr && !host->off)
 			host_start(sim, host, (enum host_storage) act->value);
 		return;
 	}
 	if (act->kind == ACT_RESUME) {
-		if (host->totem != NULL && host->paused)
+		if (host->totem != nullptr && host->paused)
 			host_resume(sim, host);
 		return;
 	}
-	if (host->totem == NULL)
+	if (host->totem == nullptr)
 		return;
 	if (act->kind == ACT_CRASH || act->kind == ACT_CRASH_HOST) {
 		if (act->kind == ACT_CRASH && sim->last_words)
@@ -357,7 +357,7 @@ act_intrude(struct sim *sim, const struct act *act)
 {
 	struct host *host = &sim->host[sim->node_count + (act->host != 0)];
 
-	if (host->totem != NULL)
+	if (host->totem != nullptr)
 		host_kill(sim, host);
 	if (act->kind == ACT_INTRUDER_OFF)
 		return;
@@ -395,9 +395,9 @@ act_heal(struct sim *sim)
 			host->up = false;
 			continue;
 		}
-		if (host->totem != NULL && host->paused)
+		if (host->totem != nullptr && host->paused)
 			host_resume(sim, host);
-		if (host->totem != NULL)
+		if (host->totem != nullptr)
 			host_brake(sim, host, false);
 	}
 	lists_heal(sim);
@@ -478,7 +478,7 @@ act_apply(struct sim *sim, const struct act *act)
 		lists_act(sim, act);
 		break;
 	case ACT_SEND:
-		if (host->totem == NULL)
+		if (host->totem == nullptr)
 			break;
 		workload_want(sim, host, (uint32_t) act->value, act->other != 0);
 		host_flush(sim, host);
@@ -516,10 +516,10 @@ act_note(struct sim *sim, const struct act *act)
 	char text[96];
 	FILE *out;
 
-	if (sim->options.story == NULL || act_sends(act) || act_is_of_app(act))
+	if (sim->options.story == nullptr || act_sends(act) || act_is_of_app(act))
 		return;
 	out = fmemopen(text, sizeof text, "w");
-	if (out == NULL)
+	if (out == nullptr)
 		return;
 	act_write(act, out);
 	(void) fclose(out);
@@ -530,10 +530,10 @@ void
 act_tell(struct sim *sim, struct act act)
 {
 	act.at_ns = sim->now_ns;
-	if (sim->record != NULL)
+	if (sim->record != nullptr)
 		plan_add(sim->record, &act);
 	act_note(sim, &act);
-	if (sim->tale != NULL)
+	if (sim->tale != nullptr)
 		tale_act(sim, &act);
 }
 

@@ -14,7 +14,7 @@ bad_day_sickness(const struct bad_day *day, uint32_t node)
 	for (uint32_t i = 0; i < day->sick_count; i++)
 		if (day->sick[i].node == node)
 			return &day->sick[i];
-	return NULL;
+	return nullptr;
 }
 
 uint64_t
@@ -166,7 +166,7 @@ run_running(const struct run *run)
 	uint32_t nodes = 0;
 
 	for (uint32_t i = 0; i < run->day->nodes; i++)
-		if (run->sim->host[i].totem != NULL)
+		if (run->sim->host[i].totem != nullptr)
 			nodes |= 1u << i;
 	return nodes;
 }

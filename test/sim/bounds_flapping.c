@@ -107,7 +107,7 @@ flapping_check(struct run *run)
 {
 	uint32_t first = 0;
 
-	while (bad_day_sickness(run->day, first) != NULL)
+	while (bad_day_sickness(run->day, first) != nullptr)
 		first++;
 	for (struct patient *p = run->patient; p < run->patient + run->day->sick_count; p++) {
 		if (p->outages == 0 || !is_only_fault(run, p->sickness))

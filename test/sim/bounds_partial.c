@@ -34,7 +34,7 @@ partial_episode(struct run *run, uint32_t node)
 		if (is_hit && run->partial.episode[i].since_ns != 0)
 			return &run->partial.episode[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 uint32_t
@@ -43,7 +43,7 @@ partial_ring(const struct run *run, uint32_t node)
 	const struct history *h = &run->sim->history;
 	const struct period *period = history_period(h, run->sim->host[node].proc);
 
-	return period != NULL ? run_ring_nodes(run, &h->ring[period->ring], true) : 0;
+	return period != nullptr ? run_ring_nodes(run, &h->ring[period->ring], true) : 0;
 }
 
 bool
@@ -139,8 +139,8 @@ __wrap_lanes_send(struct sim *sim, struct host *from, struct host *to, struct fr
 	struct run *run = sim->app_state;
 	bool is_dropped = false;
 
-	for (uint32_t i = 0; run != NULL && i < run->day->sick_count; i++) {
-		if (!run->partial.episode[i].is_active || to->totem == NULL)
+	for (uint32_t i = 0; run != nullptr && i < run->day->sick_count; i++) {
+		if (!run->partial.episode[i].is_active || to->totem == nullptr)
 			continue;
 		if (!filter_drops(&run->day->sick[i], from->index, to->index, frame, by_group))
 			continue;
@@ -170,9 +170,9 @@ notice_is_quarantine(const struct totem_output *output)
 static uint32_t
 quarantined_node(struct run *run, uint32_t keeper, uint32_t other)
 {
-	if (partial_episode(run, other) != NULL)
+	if (partial_episode(run, other) != nullptr)
 		return other;
-	if (partial_episode(run, keeper) != NULL)
+	if (partial_episode(run, keeper) != nullptr)
 		return keeper;
 	return run->day->nodes == 2 ? run->day->sick->node : other;
 }
@@ -187,7 +187,7 @@ quarantine_note(struct run *run, uint32_t keeper, uint32_t other, uint64_t span_
 	REACHED("partial: a node is quarantined");
 	record_note(run->sim, "%u keeps %u out for %" PRIu64 " ms", keeper + 1, other + 1,
 	    span_ns / MS_NS);
-	if (run->sim->host[node].totem == NULL)
+	if (run->sim->host[node].totem == nullptr)
 		return;
 	partial_quarantine_check(run, keeper, node, span_ns);
 	for (uint32_t i = 0; i < run->day->sick_count; i++) {
@@ -208,7 +208,7 @@ __wrap_quarantine_notice(struct sim *sim, struct host *host, const struct totem_
 	struct run *run = sim->app_state;
 
 	__real_quarantine_notice(sim, host, output);
-	if (run == NULL || !run->day->is_partial)
+	if (run == nullptr || !run->day->is_partial)
 		return;
 	run->partial.has_probation |= output->notice == TOTEM_NOTICE_PROBATION;
 	if (notice_is_quarantine(output))
@@ -254,7 +254,7 @@ ring_has_run(const struct run *run, uint32_t node, uint64_t since_ns)
 {
 	const uint32_t ring = partial_ring(run, node);
 
-	if (run->sim->host[node].totem == NULL || (run_healthy(run) & ~ring) != 0)
+	if (run->sim->host[node].totem == nullptr || (run_healthy(run) & ~ring) != 0)
 		return false;
 	for (uint32_t rest = ring; rest != 0; rest &= rest - 1) {
 		const uint32_t i = (uint32_t) __builtin_ctz(rest);
@@ -278,7 +278,7 @@ episode_step(struct run *run, uint32_t index)
 		record_note(run->sim, "the fault of %u %s", sick->node + 1,
 		    is_active ? "begins" : "ends");
 	episode->is_active = is_active;
-	episode->must_stay_out &= is_active && run->sim->host[sick->node].totem != NULL;
+	episode->must_stay_out &= is_active && run->sim->host[sick->node].totem != nullptr;
 	if (!is_active) {
 		if (episode->since_ns != 0
 		    && ring_has_run(run, sick->node, episode->active_ns + RESUME_NS))
@@ -311,9 +311,9 @@ votes_step(struct run *run)
 
 		if (wins_pair || day_has_quorum(day, running & ~(1u << i)))
 			run->partial.node[i].dispensable_ns = run->sim->now_ns;
-		if (episode != NULL)
+		if (episode != nullptr)
 			unaffected &= ~(1u << i);
-		if (episode != NULL && episode->is_active)
+		if (episode != nullptr && episode->is_active)
 			sound &= ~(1u << i);
 	}
 	if (!day_has_quorum(day, sound))

@@ -20,7 +20,7 @@ free_node_draw(struct prng *prng, const struct bad_day *day)
 {
 	uint32_t node = (uint32_t) prng_below(prng, running_count(day));
 
-	while (bad_day_sickness(day, node) != NULL
+	while (bad_day_sickness(day, node) != nullptr
 	    || (day->change != CHANGE_NONE && node == day->other))
 		node = (node + 1) % running_count(day);
 	return node;

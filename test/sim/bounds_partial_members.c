@@ -32,7 +32,7 @@ is_recent(const struct run *run, uint64_t at_ns)
 static bool
 is_unheard(const struct episode *episode)
 {
-	return episode != NULL && (episode->lost_kinds & KINDS_HEARING) != 0;
+	return episode != nullptr && (episode->lost_kinds & KINDS_HEARING) != 0;
 }
 
 static bool
@@ -47,7 +47,7 @@ may_be_excluded(struct run *run, uint32_t node, uint64_t dispensable_ns)
 {
 	const struct episode *episode = partial_episode(run, node);
 
-	if (episode == NULL)
+	if (episode == nullptr)
 		return false;
 	if (episode->has_lasted && is_unheard(episode))
 		return EXCUSED("partial: a node is silent or unheard for the failure timeout");
@@ -97,9 +97,9 @@ lacks_two(const struct run *run, uint32_t ring)
 static bool
 separation_is_excused(struct run *run, uint32_t node, uint32_t lost, uint32_t old, uint32_t ring)
 {
-	const bool is_healthy = partial_episode(run, node) == NULL;
+	const bool is_healthy = partial_episode(run, node) == nullptr;
 
-	if (is_healthy && partial_episode(run, lost) == NULL)
+	if (is_healthy && partial_episode(run, lost) == nullptr)
 		return !day_has_quorum(run->day, old)
 		    && EXCUSED("partial: healthy nodes part, and neither ring has quorum");
 	if (is_healthy && lacks_two(run, ring))
@@ -110,14 +110,14 @@ separation_is_excused(struct run *run, uint32_t node, uint32_t lost, uint32_t ol
 static void
 separation_fail(struct run *run, uint32_t node, uint32_t lost, bool is_inquorate_merge)
 {
-	const bool is_own = partial_episode(run, lost) == NULL
-	    && partial_episode(run, node) != NULL;
+	const bool is_own = partial_episode(run, lost) == nullptr
+	    && partial_episode(run, node) != nullptr;
 	const uint32_t excluded = is_own ? node : lost;
 	const struct episode *episode = partial_episode(run, excluded);
 	enum violation_kind kind = VIOLATION_SICK_EXCLUDED;
 	int bound = 1;
 
-	if (episode == NULL) {
+	if (episode == nullptr) {
 		kind = VIOLATION_HEALTHY_EXCLUDED;
 		bound = 3;
 	} else if (is_inquorate_merge) {
@@ -136,7 +136,7 @@ exclusion_note(struct run *run, uint32_t node, uint32_t other, bool is_excused)
 	struct episode *episode = partial_episode(run, node);
 
 	run->partial.node[node].apart |= 1u << other;
-	if (episode == NULL)
+	if (episode == nullptr)
 		return;
 	episode->was_excluded = true;
 	episode->may_be_outside |= is_excused;
@@ -156,7 +156,8 @@ separation_check(struct run *run, uint32_t node, uint32_t lost, const struct rin
 	REACHED("partial: a node is excluded");
 	if (day_has_quorum(run->day, nodes))
 		run->figures.excluded |= 1u << lost;
-	if (partial_episode(run, lost) == NULL && run->day->nodes > 2 && run_is_quorum(run, nodes))
+	if (partial_episode(run, lost) == nullptr && run->day->nodes > 2
+	    && run_is_quorum(run, nodes))
 		violation_note(run, VIOLATION_HEALTHY_EXCLUDED, 3, 1u << lost,
 		    "node %u has quorum without node %u", node + 1, lost + 1);
 	else if (!is_judged && !is_excused)
@@ -173,7 +174,7 @@ return_check(struct run *run, uint32_t node, uint32_t old, uint32_t gained)
 {
 	const struct episode *episode = partial_episode(run, gained);
 
-	if (episode == NULL || !episode->must_stay_out)
+	if (episode == nullptr || !episode->must_stay_out)
 		return;
 	if ((old & ~run_healthy(run)) != 0 || !day_has_quorum(run->day, old & run_running(run)))
 		return;
@@ -205,7 +206,7 @@ void
 partial_quarantine_check(struct run *run, uint32_t keeper, uint32_t node, uint64_t span_ns)
 {
 	const struct episode *episode = partial_episode(run, node);
-	const bool is_retry = episode != NULL && span_ns <= SEC_NS;
+	const bool is_retry = episode != nullptr && span_ns <= SEC_NS;
 
 	if (is_recent(run, run->partial.node[node].dispensable_ns))
 		return;
@@ -228,9 +229,9 @@ lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
 {
 	const struct episode *a = partial_episode(run, holder), *b = partial_episode(run, giver);
 
-	if ((a != NULL && a->may_be_outside) || (b != NULL && b->may_be_outside))
+	if ((a != nullptr && a->may_be_outside) || (b != nullptr && b->may_be_outside))
 		return EXCUSED("partial: an excluded node lacks leases until it is back");
-	if (a != NULL && b != NULL && a != b)
+	if (a != nullptr && b != nullptr && a != b)
 		return EXCUSED("two sick nodes lack leases from each other");
 	return may_be_apart(run, holder, giver);
 }
@@ -241,9 +242,9 @@ lease_fail(struct run *run, uint32_t holder, uint32_t giver)
 	enum violation_kind kind = VIOLATION_HEALTHY_LEASE;
 	uint32_t node = holder;
 
-	if (partial_episode(run, holder) != NULL) {
+	if (partial_episode(run, holder) != nullptr) {
 		kind = VIOLATION_LEASE_FOR_SICK;
-	} else if (partial_episode(run, giver) != NULL) {
+	} else if (partial_episode(run, giver) != nullptr) {
 		kind = VIOLATION_LEASE_FROM_SICK;
 		node = giver;
 	}
@@ -298,7 +299,7 @@ ring_front(const struct run *run, uint32_t ring)
 		const struct period *period = history_period(&run->sim->history,
 		    run->sim->host[__builtin_ctz(rest)].proc);
 
-		if (period != NULL && period->ring == ring && period->order_next > front)
+		if (period != nullptr && period->ring == ring && period->order_next > front)
 			front = period->order_next;
 	}
 	return front;
@@ -312,10 +313,10 @@ delivery_check(struct run *run, const struct host *host)
 	const struct history *h = &run->sim->history;
 	const struct period *period = history_period(h, host->proc);
 	struct lag *lag = &run->partial.node[host->index].lag;
-	const uint32_t front = period != NULL ? ring_front(run, period->ring) : 0;
+	const uint32_t front = period != nullptr ? ring_front(run, period->ring) : 0;
 	uint64_t limit_ns;
 
-	if (period == NULL || front == period->order_next) {
+	if (period == nullptr || front == period->order_next) {
 		lag->since_ns = 0;
 		return;
 	}
@@ -359,7 +360,7 @@ partial_members_check(struct run *run)
 	for (uint32_t i = 0; i < run->day->nodes; i++) {
 		const struct host *host = &run->sim->host[i];
 
-		if (host->totem == NULL)
+		if (host->totem == nullptr)
 			continue;
 		rings_check(run, i);
 		leases_check(run, host);

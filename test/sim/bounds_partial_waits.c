@@ -110,7 +110,7 @@ is_healthy(struct run *run, uint32_t node)
 {
 	const struct episode *episode = partial_episode(run, node);
 
-	return episode == NULL
+	return episode == nullptr
 	    || (run->day->sick->filter.scope == SCOPE_NETWORK && !episode->is_active);
 }
 
@@ -150,7 +150,7 @@ readmission_check(struct run *run, uint32_t index)
 	struct episode *episode = &run->partial.episode[index];
 	const uint64_t now_ns = run->sim->now_ns;
 
-	if (episode->since_ns == 0 || totem == NULL)
+	if (episode->since_ns == 0 || totem == nullptr)
 		return;
 	if (!episode->was_excluded || !day_has_quorum(run->day, running)
 	    || run->partial.node[node].dispensable_ns == now_ns || fault_prevents_merge(run)

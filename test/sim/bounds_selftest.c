@@ -44,9 +44,8 @@ both_isolate(struct run *run)
 }
 
 static void
-nothing_harm(struct run *run)
+nothing_harm(struct run *)
 {
-	(void) run;
 }
 
 static void
@@ -101,7 +100,7 @@ ordinary_day_test(void)
 	struct verdict verdict;
 
 	sabotage = both_isolate;
-	expect("the day fails", !bad_day_passes(&day, NULL, &verdict));
+	expect("the day fails", !bad_day_passes(&day, nullptr, &verdict));
 	verdict_print(&verdict, "#");
 	expect("the exclusion of the sick node is reported",
 	    is_reported_once(&verdict, VIOLATION_SICK_EXCLUDED, SICK_NODE));
@@ -132,7 +131,7 @@ verdict_of(struct bad_day day, void (*harm)(struct run *run))
 	static struct verdict verdict;
 
 	sabotage = harm;
-	(void) bad_day_passes(&day, NULL, &verdict);
+	(void) bad_day_passes(&day, nullptr, &verdict);
 	verdict_print(&verdict, "#");
 	return &verdict;
 }
@@ -195,7 +194,7 @@ script_keeps(const struct bad_day *day)
 	struct bad_day again;
 	bool is_read;
 
-	if (out == NULL)
+	if (out == nullptr)
 		abort();
 	bad_day_write(day, "\n", out);
 	is_read = fclose(out) == 0 && bad_script_read(path, &again);

@@ -55,7 +55,7 @@ is_kept(const struct shrinker *shrinker, const struct bad_day *smaller)
 {
 	struct verdict verdict;
 
-	if (!bad_day_is_possible(smaller) || bad_day_passes(smaller, NULL, &verdict))
+	if (!bad_day_is_possible(smaller) || bad_day_passes(smaller, nullptr, &verdict))
 		return false;
 	if (!is_same_failure(verdict_worst(shrinker->verdict), verdict_worst(&verdict)))
 		return false;
@@ -276,7 +276,7 @@ bad_day_shrink(struct bad_day *day, struct verdict *verdict)
 {
 	const struct shrinker shrinker = { day, verdict };
 
-	if (bad_day_passes(day, NULL, verdict))
+	if (bad_day_passes(day, nullptr, verdict))
 		return false;
 	for (unsigned int round = 0; round < ROUNDS && round_take(&shrinker); round++)
 		continue;

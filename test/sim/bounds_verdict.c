@@ -39,7 +39,7 @@ violation_find(const struct run *run, enum violation_kind kind, int bound)
 	for (struct violation *v = verdict->list; v < verdict->list + verdict->count; v++)
 		if (v->kind == kind && v->bound == bound && v->variant == run->variant)
 			return v;
-	return NULL;
+	return nullptr;
 }
 
 struct violation *
@@ -49,7 +49,7 @@ violation_note(const struct run *run, enum violation_kind kind, int bound, uint3
 	struct violation *v = violation_find(run, kind, bound);
 	va_list arguments;
 
-	if (v != NULL) {
+	if (v != nullptr) {
 		v->nodes |= nodes;
 		return v;
 	}
@@ -61,7 +61,7 @@ violation_note(const struct run *run, enum violation_kind kind, int bound, uint3
 	va_start(arguments, format);
 	(void) vsnprintf(v->first, sizeof v->first, format, arguments);
 	va_end(arguments);
-	if (run->sim != NULL) {
+	if (run->sim != nullptr) {
 		v->first_ns = run->sim->now_ns;
 		record_note(run->sim, "violation: %s", v->first);
 	}

@@ -65,14 +65,14 @@ campaign_assert_failed(const char *expression, const char *file, int line)
 	_exit(1);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 campaign_child(const struct campaign *campaign, uint64_t seed, uint32_t nodes,
     const struct lie *lie, uint32_t only)
 {
 	/* This limits the processor time, because a campaign may be stopped for a while or share
 	 * the machine. */
 	(void) setitimer(ITIMER_PROF, &(struct itimerval) { .it_value.tv_sec = SEED_SECONDS_MAX },
-	    NULL);
+	    nullptr);
 	campaign_sim = sim_new(&(struct sim_options) {
 		.seed = seed, .nodes = nodes, .seconds = campaign->seconds, .only = only,
 		.app = campaign->subject->app, .lie = lie, .modes = campaign->subject->modes,
@@ -146,7 +146,7 @@ campaign_property_name(const struct subject *subject, uint32_t failed)
 {
 	static char text[64];
 
-	if (subject->app != NULL && failed > PROPERTY_END)
+	if (subject->app != nullptr && failed > PROPERTY_END)
 		return subject->app->property_name(failed);
 	if (failed >= PROPERTY_END)
 		return "abort";
@@ -161,7 +161,7 @@ campaign_nodes(const struct campaign *campaign, uint64_t seed)
 	struct prng prng = { .state = seed };
 	const uint32_t count = (uint32_t) dice(&prng, campaign->nodes_min, campaign->nodes_max);
 
-	return getenv("SIM_WITNESS") != NULL ? count + count % 2 : count;
+	return getenv("SIM_WITNESS") != nullptr ? count + count % 2 : count;
 }
 
 static void
@@ -172,7 +172,7 @@ campaign_collect(const struct campaign *campaign, const struct worker *worker,
 	if (worker->result.failed == 0)
 		return;
 	(*failed_count)++;
-	if (failed_list != NULL)
+	if (failed_list != nullptr)
 		(void) fprintf(failed_list, "failed %" PRIu64 " %" PRIu32 " %s\n", worker->seed,
 		    worker->nodes,
 		    campaign_property_name(campaign->subject, worker->result.failed));
@@ -225,7 +225,7 @@ campaign_seeds(const struct campaign *campaign, struct sim_result *sum)
 			if (workers[i].pid == 0 && next < campaign->count) {
 				workers[i].seed = campaign->first + next++;
 				workers[i].nodes = campaign_nodes(campaign, workers[i].seed);
-				campaign_fork(campaign, &workers[i], NULL, campaign->only);
+				campaign_fork(campaign, &workers[i], nullptr, campaign->only);
 			}
 			busy += workers[i].pid != 0;
 		}
@@ -243,7 +243,7 @@ campaign_run(const struct campaign *campaign)
 
 	if (!campaign->quiet)
 		report_print(&sum);
-	if (!campaign->quiet && campaign->subject->app != NULL)
+	if (!campaign->quiet && campaign->subject->app != nullptr)
 		campaign->subject->app->report(&sum);
 	if (!campaign->quiet)
 		tally_print(stdout);
@@ -256,15 +256,15 @@ uint64_t
 campaign_step(const struct campaign *campaign, uint64_t *ret_simulated_ns, char *failed_seeds,
     size_t size)
 {
-	struct sim_result sum = { 0 };
+	struct sim_result sum = {};
 	uint64_t failed_count;
 
 	failed_seeds[0] = '\0';
 	failed_list = fmemopen(failed_seeds, size, "w");
 	failed_count = campaign_seeds(campaign, &sum);
-	if (failed_list != NULL)
+	if (failed_list != nullptr)
 		(void) fclose(failed_list);
-	failed_list = NULL;
+	failed_list = nullptr;
 	*ret_simulated_ns = sum.simulated_ns;
 	return failed_count;
 }
@@ -291,7 +291,7 @@ campaign_catch(const struct campaign *campaign, const struct lie *lie)
 		uint64_t seed = campaign->first + tried;
 
 		if (campaign_verdict(campaign, seed, lie, lie->property) == lie->property
-		    && campaign_verdict(campaign, seed, NULL, lie->property) == 0)
+		    && campaign_verdict(campaign, seed, nullptr, lie->property) == 0)
 			return tried + 1;
 	}
 	return 0;

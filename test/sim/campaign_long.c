@@ -42,7 +42,7 @@ file_hash(uint64_t hash, const char *name)
 	FILE *in = fopen(name, "re");
 	int c;
 
-	if (in == NULL) {
+	if (in == nullptr) {
 		perror(name);
 		exit(2);
 	}
@@ -58,7 +58,7 @@ build_hash(const struct subject *subject)
 {
 	uint64_t hash = file_hash(UINT64_C(0xcbf29ce484222325), "/proc/self/exe");
 
-	for (size_t i = 0; subject->files != NULL && subject->files[i] != NULL; i++)
+	for (size_t i = 0; subject->files != nullptr && subject->files[i] != nullptr; i++)
 		hash = file_hash(hash, subject->files[i]);
 	return hash;
 }
@@ -78,13 +78,13 @@ progress_read(struct progress *p, const char *name)
 	FILE *in = fopen(name, "re");
 	uint64_t build = 0;
 
-	if (in == NULL)
+	if (in == nullptr)
 		return;
-	while (fgets(line, sizeof line, in) != NULL) {
-		uint64_t value = strtoull(line + strcspn(line, " "), NULL, 10);
+	while (fgets(line, sizeof line, in) != nullptr) {
+		uint64_t value = strtoull(line + strcspn(line, " "), nullptr, 10);
 
 		if (strncmp(line, "build ", 6) == 0)
-			build = strtoull(line + 6, NULL, 16);
+			build = strtoull(line + 6, nullptr, 16);
 		else if (strncmp(line, "next ", 5) == 0)
 			p->next = value;
 		else if (strncmp(line, "simulated_ms ", 13) == 0)
@@ -112,7 +112,7 @@ progress_write(const struct progress *p, const char *name)
 
 	(void) snprintf(other, sizeof other, "%s.new", name);
 	out = fopen(other, "we");
-	if (out == NULL) {
+	if (out == nullptr) {
 		perror(other);
 		exit(2);
 	}

@@ -37,7 +37,7 @@ void
 check_event(struct check *check, const struct event *event)
 {
 	for (size_t i = 0; i < CHECKER_COUNT && check->failed == 0; i++)
-		if (checkers[i]->event != NULL
+		if (checkers[i]->event != nullptr
 		    && (check->only == 0 || check->only == (uint32_t) checkers[i]->property))
 			checkers[i]->event(check, event);
 }
@@ -46,7 +46,7 @@ void
 check_final(struct check *check)
 {
 	for (size_t i = 0; i < CHECKER_COUNT && check->failed == 0; i++)
-		if (checkers[i]->final != NULL
+		if (checkers[i]->final != nullptr
 		    && (check->only == 0 || check->only == (uint32_t) checkers[i]->property))
 			checkers[i]->final(check);
 }

@@ -50,11 +50,11 @@ c01_event(struct sim *sim, const struct cpg_event *event)
 		return;
 	other = trace_closed(trace, s, event);
 	CHECKED("C1 the same messages between two changes");
-	if (other != NULL && other->change != trace_change(event))
+	if (other != nullptr && other->change != trace_change(event))
 		judge_fail(sim, C1_ORDER, "%s and %s go through the same change and get"
 		    " different lists of who left or joined, or why",
 		    judge_session(sim, event->session), judge_session(sim, other->session));
-	if (other == NULL || other->first_view || s->first_view
+	if (other == nullptr || other->first_view || s->first_view
 	    || (other->set_sum == s->set_sum && other->set_count == s->set_count))
 		return;
 	judge_fail(sim, C1_ORDER, "%s had %" PRIu32 " messages between two changes, %s had %"

@@ -44,14 +44,14 @@ c02_wrong(const struct session *s, const struct cpg_event *event)
 		    c02_has(event->left, event->left_count, &s->view[i]))
 			return "a member neither stays nor leaves, or does both";
 	return event->member_count != expected ? "the members are not the old ones without those"
-	    " that left and with those that joined" : NULL;
+	    " that left and with those that joined" : nullptr;
 }
 
 static void
 c02_event(struct sim *sim, const struct cpg_event *event)
 {
 	const struct session *s;
-	const char *wrong = NULL;
+	const char *wrong = nullptr;
 
 	if (event->kind != CPG_CONFCHG || event->session == NONE)
 		return;
@@ -67,10 +67,10 @@ c02_event(struct sim *sim, const struct cpg_event *event)
 		wrong = "it is the second change at one place of the order";
 	else if (s->view_place != 0)
 		wrong = c02_wrong(s, event);
-	for (size_t i = 0; wrong == NULL && i < event->joined_count; i++)
+	for (size_t i = 0; wrong == nullptr && i < event->joined_count; i++)
 		if (!c02_has(event->members, event->member_count, &event->joined[i]))
 			wrong = "a process joins and is no member";
-	if (wrong != NULL)
+	if (wrong != nullptr)
 		judge_fail(sim, C2_VIEWS, "%s: a change from %zu members to %zu (%zu left, %zu"
 		    " joined): %s", judge_session(sim, event->session), s->view_count,
 		    event->member_count, event->left_count, event->joined_count, wrong);

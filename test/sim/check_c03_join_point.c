@@ -44,7 +44,7 @@ c03_event(struct sim *sim, const struct cpg_event *event)
 		return;
 	}
 	other = trace_closed(trace, s, event);
-	if (other == NULL || (!other->first_view && !s->first_view)
+	if (other == nullptr || (!other->first_view && !s->first_view)
 	    || (other->set_sum == s->set_sum && other->set_count == s->set_count))
 		return;
 	judge_fail(sim, C3_JOIN_POINT, "from the joining of one of them to the next change %s had"

@@ -31,7 +31,7 @@ c04_true(const struct sim *sim, const struct cpg_event *event, const struct plac
 	const struct session *seen = trace_seen_joining(trace, event->session, left->node,
 	    left->pid);
 
-	if (seen != NULL)
+	if (seen != nullptr)
 		return c04_did(seen, left->reason);
 	for (size_t i = 0; i < trace->session_count; i++) {
 		const struct session *s = &trace->session[i];
@@ -59,7 +59,7 @@ c04_node_gone(const struct sim *sim, const struct cpg_event *event, const struct
 			return false;
 		move = trace_move_last(trace, s->host, event->tag.ring);
 	}
-	return move != NULL && !trace_moves(move, node);
+	return move != nullptr && !trace_moves(move, node);
 }
 
 static void

@@ -33,7 +33,7 @@ c05_just_gone(const struct sim *sim, const struct cpg_event *event, const struct
 	m = &trace->message[event->message];
 	/* A node that moves with us is still there. */
 	move = trace_move_last(trace, s->host, event->tag.ring);
-	return c05_leads_to_safe(trace, m) && move != NULL && !trace_moves(move, event->node);
+	return c05_leads_to_safe(trace, m) && move != nullptr && !trace_moves(move, event->node);
 }
 
 static void

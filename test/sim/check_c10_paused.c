@@ -34,7 +34,7 @@ c10_event(struct sim *sim, const struct cpg_event *event)
 		return;
 	move = trace_move(trace, s->host, event->tag.ring);
 	CHECKED("C10 who was away");
-	for (size_t i = 0; move != NULL && i < s->view_count; i++)
+	for (size_t i = 0; move != nullptr && i < s->view_count; i++)
 		if (!c10_came_along(move, s->view[i].node))
 			judge_fail(sim, C10_PAUSED, "%s is in a new ring and has not seen that %"
 			    PRIu32 ":%" PRIu32 ", whose node did not move along, left",

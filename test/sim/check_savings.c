@@ -16,7 +16,7 @@ static const struct ledger_entry *
 savings_entry(const struct ledger_replica *replica, const struct ledger_order *order,
     size_t *ret_count)
 {
-	const struct ledger_entry *found = NULL;
+	const struct ledger_entry *found = nullptr;
 
 	*ret_count = 0;
 	for (size_t i = 0; i < replica->entry_count; i++) {
@@ -55,7 +55,7 @@ savings_order(struct sim *sim, const struct ledger_replica *replica,
 	size_t count;
 	const struct ledger_entry *entry = savings_entry(replica, order, &count);
 	bool refused = order->result == LEDGER_REFUSED || order->result == LEDGER_NOTHING;
-	const char *wrong = NULL;
+	const char *wrong = nullptr;
 
 	*inout_known += count;
 	if (count > 1)
@@ -67,7 +67,7 @@ savings_order(struct sim *sim, const struct ledger_replica *replica,
 	else if (count == 0 && order->result == LEDGER_DONE
 	    && savings_held(sim, replica, order))
 		wrong = "was done and is not in the books";
-	if (wrong != NULL)
+	if (wrong != nullptr)
 		judge_fail(sim, C13_SAVINGS, "order %" PRIu64 " of replica %" PRIu32 ".%" PRIx64
 		    " (%" PRId64 " cents, account %" PRIu32 ") %s of replica %" PRIu32 ":%" PRIu32,
 		    order->number, order->node, order->incarnation, order->cents, order->account,
@@ -78,7 +78,7 @@ static void
 savings_replica(struct sim *sim, const struct ledger_replica *replica)
 {
 	const struct ledger *ledger = &cpg_of(sim)->ledger;
-	int64_t sum[LEDGER_ACCOUNTS] = { 0 };
+	int64_t sum[LEDGER_ACCOUNTS] = {};
 	size_t known = 0;
 
 	for (size_t i = 0; i < ledger->order_count; i++)
@@ -109,7 +109,7 @@ static void
 savings_final(struct sim *sim)
 {
 	const struct ledger *ledger = &cpg_of(sim)->ledger;
-	const struct ledger_replica *first = NULL;
+	const struct ledger_replica *first = nullptr;
 
 	for (size_t i = 0; i < ledger->replica_count; i++) {
 		const struct ledger_replica *replica = &ledger->replica[i];
@@ -120,7 +120,7 @@ savings_final(struct sim *sim)
 		if (sim->forever && EXCUSED("C13 a permanent cut separates replicas"))
 			continue;
 		CHECKED("C13 replicas have equal books");
-		if (first != NULL && replica->digest != first->digest)
+		if (first != nullptr && replica->digest != first->digest)
 			judge_fail(sim, C13_SAVINGS, "replicas %" PRIu32 ":%" PRIu32 " and %"
 			    PRIu32 ":%" PRIu32 " have different books", first->node, first->pid,
 			    replica->node, replica->pid);

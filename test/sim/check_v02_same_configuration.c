@@ -22,8 +22,8 @@ v02_originate(struct check *check, const struct event *event)
 	if (m->ring != NONE)
 		check_fail(check, V2_SAME_CONFIGURATION, "%s is ordered twice, in %s and in %s",
 		    check_message(h, event->message), check_ring(h, m->ring),
-		    check_ring(h, period == NULL ? NONE : period->ring));
-	else if (period == NULL || period->move != NONE)
+		    check_ring(h, period == nullptr ? NONE : period->ring));
+	else if (period == nullptr || period->move != NONE)
 		check_fail(check, V2_SAME_CONFIGURATION, "%s is ordered in no regular"
 		    " configuration", check_message(h, event->message));
 	else if (m->queue == TOTEM_QUEUE_APP && !period->activated)
@@ -45,10 +45,10 @@ v02_event(struct check *check, const struct event *event)
 	period = history_period(h, event->proc);
 	m = &h->message[event->message];
 	CHECKED("V2 a message is delivered in its ring");
-	if (period == NULL || m->ring != period->ring)
+	if (period == nullptr || m->ring != period->ring)
 		check_fail(check, V2_SAME_CONFIGURATION, "%s delivers %s of %s in %s",
 		    check_proc(h, event->proc), check_message(h, event->message),
-		    check_ring(h, m->ring), check_ring(h, period == NULL ? NONE : period->ring));
+		    check_ring(h, m->ring), check_ring(h, period == nullptr ? NONE : period->ring));
 }
 
 const struct checker check_v02_same_configuration = {

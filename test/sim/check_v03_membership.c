@@ -44,7 +44,7 @@ v03_deliver(struct check *check, const struct event *event)
 	const struct ring *ring;
 	uint32_t origin;
 
-	if (period == NULL) {
+	if (period == nullptr) {
 		check_fail(check, V3_MEMBERSHIP, "%s delivers before any configuration",
 		    check_proc(h, event->proc));
 		return;

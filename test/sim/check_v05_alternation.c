@@ -21,7 +21,7 @@ v05_transitional(struct check *check, const struct event *event)
 	const struct period *period = history_period(h, event->proc), *other;
 	uint32_t to, move;
 
-	if (period == NULL) {
+	if (period == nullptr) {
 		check_fail(check, V5_ALTERNATION, "%s: transitional before any regular",
 		    check_proc(h, event->proc));
 		return;
@@ -43,7 +43,7 @@ v05_transitional(struct check *check, const struct event *event)
 		return;
 	other = history_period_in(h, h->move[move].first, period->ring);
 	CHECKED("V5 the transitional has one place");
-	if (other != NULL && (other->regular_sum != period->sum
+	if (other != nullptr && (other->regular_sum != period->sum
 	    || other->regular_count != period->count))
 		check_fail(check, V5_ALTERNATION, "%s places the transitional of %s after %" PRIu32
 		    " messages, %s after %" PRIu32, check_proc(h, event->proc),
@@ -60,7 +60,7 @@ v05_may_be_cut(const struct history *h, const struct move *move)
 	for (size_t i = 0; i < move->member_count; i++) {
 		const struct period *period = history_period_in(h, move->member[i], move->from);
 
-		if (period != NULL && !period->stopped)
+		if (period != nullptr && !period->stopped)
 			vetoes += period->spares ? 1 : 2;
 	}
 	return vetoes < 2 && h->ring[move->from].member_count >= 3;
@@ -72,7 +72,7 @@ v05_regular(struct check *check, const struct event *event)
 	const struct history *h = check->history;
 	const struct period *period = history_period(h, event->proc);
 
-	if (period == NULL)
+	if (period == nullptr)
 		return;
 	CHECKED("V5 a transitional comes between two rings");
 	if (period->move == NONE)
@@ -93,7 +93,7 @@ v05_deliver(struct check *check, const struct event *event)
 	const struct proc *p = &h->proc[event->proc];
 	uint32_t last;
 
-	if (period == NULL || period->move == NONE || event->message == NONE
+	if (period == nullptr || period->move == NONE || event->message == NONE
 	    || p->delivery_count != period->transitional_at || period->regular_count == 0
 	    || event->guarantee == TOTEM_SAFE)
 		return;

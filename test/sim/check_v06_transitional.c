@@ -19,7 +19,7 @@ v06_transitional(struct check *check, const struct event *event)
 	const struct ring *ring;
 	size_t count = event->member_count;
 
-	if (period == NULL || count > TOTEM_NODES_MAX || history_members(h, event, procs) < 0)
+	if (period == nullptr || count > TOTEM_NODES_MAX || history_members(h, event, procs) < 0)
 		return;
 	ring = &h->ring[period->ring];
 	to = history_ring_find(h, &event->next);
@@ -28,8 +28,8 @@ v06_transitional(struct check *check, const struct event *event)
 			check_fail(check, V6_TRANSITIONAL, "%s: %s in the transitional of %s is no"
 			    " member of it", check_proc(h, event->proc), check_proc(h, procs[i]),
 			    check_ring(h, period->ring));
-		other = to == NONE ? NULL : history_period_in(h, procs[i], to);
-		if (other == NULL)
+		other = to == NONE ? nullptr : history_period_in(h, procs[i], to);
+		if (other == nullptr)
 			continue;
 		if (other == h->proc[procs[i]].period || other[-1].ring != period->ring)
 			check_fail(check, V6_TRANSITIONAL, "%s: %s in the transitional of %s came"
@@ -58,15 +58,15 @@ v06_regular(struct check *check, const struct event *event)
 		return;
 	for (size_t i = h->move_count; to != NONE && i-- > 0;) {
 		move = &h->move[i];
-		if (move->to != to || (period != NULL && move->from == period->ring))
+		if (move->to != to || (period != nullptr && move->from == period->ring))
 			continue;
 		if (procs_have(move->member, move->member_count, event->proc))
 			check_fail(check, V6_TRANSITIONAL, "%s comes to %s from %s, but is in the"
 			    " transitional from %s", check_proc(h, event->proc), check_ring(h, to),
-			    check_ring(h, period == NULL ? NONE : period->ring),
+			    check_ring(h, period == nullptr ? NONE : period->ring),
 			    check_ring(h, move->from));
 	}
-	if (period == NULL || period->move == NONE)
+	if (period == nullptr || period->move == NONE)
 		return;
 	move = &h->move[period->move];
 	CHECKED("V6 the transitional has those that move");

@@ -13,19 +13,19 @@ v07_period(struct check *check, uint32_t proc, const struct period *period)
 {
 	const struct history *h = check->history;
 	const struct ring *ring = &h->ring[period->ring];
-	const struct move *move = period->move == NONE ? NULL : &h->move[period->move];
+	const struct move *move = period->move == NONE ? nullptr : &h->move[period->move];
 
 	for (size_t i = 0; i < ring->member_count; i++) {
 		uint32_t q = ring->member[i];
 
-		if (history_period_in(h, q, period->ring) != NULL)
+		if (history_period_in(h, q, period->ring) != nullptr)
 			continue;
 		CHECKED("V7 a member never installed its ring");
-		if (move == NULL && h->proc[proc].alive)
+		if (move == nullptr && h->proc[proc].alive)
 			check_fail(check, V7_NO_LONE_INSTALL, "%s stays in %s, which %s never"
 			    " installed", check_proc(h, proc), check_ring(h, period->ring),
 			    check_proc(h, q));
-		if (move != NULL && procs_have(move->member, move->member_count, q))
+		if (move != nullptr && procs_have(move->member, move->member_count, q))
 			check_fail(check, V7_NO_LONE_INSTALL, "%s goes on from %s together with %s,"
 			    " which never installed it", check_proc(h, proc),
 			    check_ring(h, period->ring), check_proc(h, q));
@@ -55,8 +55,8 @@ v07_event(struct check *check, const struct event *event)
 	    || history_members(h, event, procs) < 0)
 		return;
 	period = history_period(h, event->proc);
-	for (size_t i = 0; period != NULL && i < event->member_count; i++)
-		if (history_period_in(h, procs[i], period->ring) == NULL
+	for (size_t i = 0; period != nullptr && i < event->member_count; i++)
+		if (history_period_in(h, procs[i], period->ring) == nullptr
 		    && h->proc[procs[i]].ring_seq_max > h->ring[period->ring].id.seq)
 			check_fail(check, V7_NO_LONE_INSTALL, "%s takes %s along from %s, which it"
 			    " never installed", check_proc(h, event->proc),

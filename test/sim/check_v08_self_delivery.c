@@ -19,7 +19,7 @@ v08_event(struct check *check, const struct event *event)
 		return;
 	period = history_period(h, event->proc);
 	CHECKED("V8 self-delivery");
-	if (period != NULL && period->own_open > 0)
+	if (period != nullptr && period->own_open > 0)
 		check_fail(check, V8_SELF_DELIVERY, "%s leaves %s with %" PRIu32 " messages of its"
 		    " own undelivered, the last %s", check_proc(h, event->proc),
 		    check_ring(h, period->ring), period->own_open,
@@ -34,7 +34,7 @@ v08_final(struct check *check)
 	for (uint32_t proc = 0; proc < h->proc_count; proc++) {
 		const struct period *period = history_period(h, proc);
 
-		if (h->proc[proc].alive && period != NULL && period->own_open > 0)
+		if (h->proc[proc].alive && period != nullptr && period->own_open > 0)
 			check_fail(check, V8_SELF_DELIVERY, "%s never delivers %" PRIu32
 			    " messages of its own sent in %s", check_proc(h, proc),
 			    period->own_open, check_ring(h, period->ring));

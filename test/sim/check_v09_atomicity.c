@@ -31,14 +31,14 @@ v09_event(struct check *check, const struct event *event)
 	if (event->kind != EVENT_REGULAR)
 		return;
 	period = history_period(h, event->proc);
-	if (period == NULL || period->move == NONE)
+	if (period == nullptr || period->move == NONE)
 		return;
 	move = &h->move[period->move];
 	if (move->first == NONE)
 		return;
 	other = history_period_in(h, move->first, period->ring);
 	CHECKED("V9 failure atomicity");
-	if (other == NULL || (other->sum == period->sum && other->count == period->count))
+	if (other == nullptr || (other->sum == period->sum && other->count == period->count))
 		return;
 	check_fail(check, V9_ATOMICITY, "%s (%" PRIu32 " messages) and %s (%" PRIu32 ") go from %s"
 	    " to %s with different ones: %s", check_proc(h, event->proc), period->count,

@@ -16,12 +16,12 @@ v10_delivered_before(struct check *check, const struct event *event, struct peri
 	const struct history *h = check->history;
 	const struct ring *ring = &h->ring[period->ring];
 	const struct period *theirs = history_period_in(h, m->origin, period->ring);
-	uint32_t *done = NULL, needed;
+	uint32_t *done = nullptr, needed;
 
-	for (size_t i = 0; i < ring->member_count && done == NULL; i++)
+	for (size_t i = 0; i < ring->member_count && done == nullptr; i++)
 		if (ring->member[i] == m->origin)
 			done = &period->causal[i];
-	if (done == NULL || theirs == NULL)
+	if (done == nullptr || theirs == nullptr)
 		return;
 	for (; *done < m->causal_count; (*done)++) {
 		needed = h->proc[m->origin].delivery[theirs->first + *done];
@@ -45,7 +45,7 @@ v10_event(struct check *check, const struct event *event)
 		return;
 	period = history_period(h, event->proc);
 	m = &h->message[event->message];
-	if (period == NULL || m->ring != period->ring)
+	if (period == nullptr || m->ring != period->ring)
 		return;
 	CHECKED("V10 causal order");
 	if (m->previous != NONE && !history_delivered(h, event->proc, m->previous)) {

@@ -24,15 +24,15 @@ v11_originate(struct check *check, const struct event *event)
 	const struct history *h = check->history;
 	const struct period *period = history_period(h, event->proc);
 	const struct ring *ring;
-	const struct message *last = NULL;
+	const struct message *last = nullptr;
 	int32_t step;
 
-	if (period == NULL || event->message == NONE)
+	if (period == nullptr || event->message == NONE)
 		return;
 	ring = &h->ring[period->ring];
-	for (size_t i = ring->order_count; i-- > 0 && last == NULL;)
+	for (size_t i = ring->order_count; i-- > 0 && last == nullptr;)
 		last = history_placed(h, period->ring, i, period->term);
-	if (last == NULL)
+	if (last == nullptr)
 		return;
 	step = seq_diff(event->seq, last->seq);
 	CHECKED("V11 places grow");
@@ -56,9 +56,10 @@ v11_term(struct check *check, const struct event *event)
 	for (size_t i = ring->order_count; i-- > 0;) {
 		const struct message *m = history_placed(h, period->ring, i, period->term);
 
-		if (m != NULL && seq_le(m->seq, event->seq))
+		if (m != nullptr && seq_le(m->seq, event->seq))
 			return;
-		if (m != NULL && (m->origin == event->proc ? m->delivered_count > 0 : m->regular))
+		if (m != nullptr
+		    && (m->origin == event->proc ? m->delivered_count > 0 : m->regular))
 			check_fail(check, V11_TOTAL, "%s cuts off %s, which was delivered",
 			    check_proc(h, event->proc), check_message(h, ring->order[i]));
 	}
@@ -71,11 +72,11 @@ v11_owed(const struct history *h, const struct move *move, uint32_t ring, uint32
 {
 	const struct period *theirs = history_period_in(h, origin, ring), *period;
 
-	if (theirs == NULL || theirs->recoveries == 0)
+	if (theirs == nullptr || theirs->recoveries == 0)
 		return false;
 	for (size_t i = 0; i < move->member_count; i++) {
 		period = history_period_in(h, move->member[i], ring);
-		if (period != NULL && period->recoveries > 1)
+		if (period != nullptr && period->recoveries > 1)
 			return EXCUSED("V11 messages are owed from an earlier recovery");
 	}
 	return false;
@@ -88,15 +89,15 @@ v11_skips(struct check *check, uint32_t proc, const struct period *period, uint3
 {
 	const struct history *h = check->history;
 	const struct ring *ring = &h->ring[period->ring];
-	const struct move *move = period->move == NONE ? NULL : &h->move[period->move];
+	const struct move *move = period->move == NONE ? nullptr : &h->move[period->move];
 
 	for (size_t i = first; i < end; i++) {
 		const struct message *m = history_placed(h, period->ring, i, period->term);
 
-		if (m == NULL)
+		if (m == nullptr)
 			continue;
 		CHECKED("V11 a message is left out");
-		if (move == NULL)
+		if (move == nullptr)
 			check_fail(check, V11_TOTAL, "%s leaves out %s in the regular %s",
 			    check_proc(h, proc), check_message(h, ring->order[i]),
 			    check_ring(h, period->ring));
@@ -115,13 +116,13 @@ v11_deliver(struct check *check, const struct event *event)
 	const struct message *m;
 	const struct move *move;
 
-	if (event->message == NONE || period == NULL)
+	if (event->message == NONE || period == nullptr)
 		return;
 	m = &h->message[event->message];
 	if (m->ring != period->ring)
 		return;
-	if (history_placed(h, m->ring, m->order, period->term) == NULL || (period->move == NONE
-	    && history_placed(h, m->ring, m->order, h->ring[m->ring].cut_count) == NULL))
+	if (history_placed(h, m->ring, m->order, period->term) == nullptr || (period->move == NONE
+	    && history_placed(h, m->ring, m->order, h->ring[m->ring].cut_count) == nullptr))
 		check_fail(check, V11_TOTAL, "%s delivers %s, which has no place in its term",
 		    check_proc(h, event->proc), check_message(h, event->message));
 	CHECKED("V11 total order");
@@ -157,7 +158,7 @@ v11_event(struct check *check, const struct event *event)
 	if (event->kind != EVENT_REGULAR)
 		return;
 	period = history_period(h, event->proc);
-	if (period != NULL && period->move != NONE)
+	if (period != nullptr && period->move != NONE)
 		v11_skips(check, event->proc, period, period->order_next,
 		    h->ring[period->ring].order_count);
 }

@@ -47,7 +47,7 @@ v12_deliver(struct check *check, const struct event *event)
 	size_t count;
 	const struct message *m;
 
-	if (period == NULL || event->message == NONE || event->guarantee != TOTEM_SAFE)
+	if (period == nullptr || event->message == NONE || event->guarantee != TOTEM_SAFE)
 		return;
 	m = &h->message[event->message];
 	if (m->ring != period->ring || (period->move == NONE && m->safe_in_ring)
@@ -60,7 +60,7 @@ v12_deliver(struct check *check, const struct event *event)
 	    h->move[period->move].member_count;
 	for (size_t i = 0; i < count; i++) {
 		theirs = history_period_in(h, member[i], period->ring);
-		if (theirs != NULL && theirs->closed
+		if (theirs != nullptr && theirs->closed
 		    && !history_delivered(h, member[i], event->message))
 			check_fail(check, V12_SAFE, "%s delivers %s as safe in the %s of %s, which"
 			    " %s left without it", check_proc(h, event->proc),
@@ -80,7 +80,7 @@ v12_event(struct check *check, const struct event *event)
 	if (event->kind != EVENT_REGULAR)
 		return;
 	period = history_period(check->history, event->proc);
-	if (period != NULL)
+	if (period != nullptr)
 		v12_leaves(check, event->proc, period->ring);
 }
 

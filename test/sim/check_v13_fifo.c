@@ -45,7 +45,7 @@ v13_first_place(const struct history *h, const struct message *m)
 	for (size_t i = 0; i < m->order; i++) {
 		const struct message *other = history_placed(h, m->ring, i, m->term);
 
-		if (other != NULL && other->origin == m->origin && other->queue == m->queue)
+		if (other != nullptr && other->origin == m->origin && other->queue == m->queue)
 			return other->place;
 	}
 	return m->place;
@@ -67,7 +67,7 @@ v13_deliver(struct check *check, const struct event *event)
 		return;
 	}
 	/* After the sender's first message in this ring, the receiver must not miss any. */
-	if (!pair->together[m->queue] && period != NULL && m->ring == period->ring) {
+	if (!pair->together[m->queue] && period != nullptr && m->ring == period->ring) {
 		expected = v13_first_place(h, m);
 		pair->together[m->queue] = true;
 	}
@@ -92,16 +92,16 @@ v13_regular(struct check *check, const struct event *event)
 {
 	const struct history *h = check->history;
 	const struct period *period = history_period(h, event->proc);
-	const struct move *move = period == NULL || period->move == NONE ? NULL :
+	const struct move *move = period == nullptr || period->move == NONE ? nullptr :
 	    &h->move[period->move];
 	uint32_t procs[TOTEM_NODES_MAX];
 
 	if (event->member_count > TOTEM_NODES_MAX || history_members(h, event, procs) < 0)
 		return;
 	for (size_t i = 0; i < event->member_count; i++)
-		if (move == NULL || !procs_have(move->member, move->member_count, procs[i]))
+		if (move == nullptr || !procs_have(move->member, move->member_count, procs[i]))
 			v13_part(v13_pair(check, event->proc, procs[i]));
-	for (size_t i = 0; move != NULL && i < h->ring[period->ring].member_count; i++) {
+	for (size_t i = 0; move != nullptr && i < h->ring[period->ring].member_count; i++) {
 		uint32_t q = h->ring[period->ring].member[i];
 
 		if (!procs_have(procs, event->member_count, q))
@@ -112,7 +112,7 @@ v13_regular(struct check *check, const struct event *event)
 static void
 v13_event(struct check *check, const struct event *event)
 {
-	if (check->v13 == NULL)
+	if (check->v13 == nullptr)
 		check->v13 = util_alloc(sizeof(struct v13));
 	if (event->kind == EVENT_REGULAR)
 		v13_regular(check, event);
@@ -125,14 +125,14 @@ check_v13_done(struct check *check)
 {
 	struct v13 *v13 = check->v13;
 
-	for (size_t i = 0; v13 != NULL && i < v13->of_room; i++)
+	for (size_t i = 0; v13 != nullptr && i < v13->of_room; i++)
 		free(v13->of[i]);
-	if (v13 != NULL) {
+	if (v13 != nullptr) {
 		free(v13->of);
 		free(v13->room);
 	}
 	free(v13);
-	check->v13 = NULL;
+	check->v13 = nullptr;
 }
 
 const struct checker check_v13_fifo = {

@@ -19,10 +19,10 @@ v14_unsettled_one(const struct history *h, uint32_t proc, size_t alive_count, bo
 	const struct period *period = history_period(h, proc), *other;
 	const struct ring *ring;
 
-	if (p->state != TOTEM_OPERATIONAL || period == NULL || period->move != NONE) {
+	if (p->state != TOTEM_OPERATIONAL || period == nullptr || period->move != NONE) {
 		(void) snprintf(v14_text, sizeof v14_text, "%s is in %s, last in %s",
 		    check_proc(h, proc), totem_state_name(p->state),
-		    check_ring(h, period == NULL ? NONE : period->ring));
+		    check_ring(h, period == nullptr ? NONE : period->ring));
 		return v14_text;
 	}
 	ring = &h->ring[period->ring];
@@ -34,17 +34,17 @@ v14_unsettled_one(const struct history *h, uint32_t proc, size_t alive_count, bo
 	}
 	for (size_t i = 0; i < ring->member_count; i++) {
 		other = history_period(h, ring->member[i]);
-		if (h->proc[ring->member[i]].alive && other != NULL
+		if (h->proc[ring->member[i]].alive && other != nullptr
 		    && other->ring == period->ring)
 			continue;
 		(void) snprintf(v14_text, sizeof v14_text, "%s is in %s, its member %s is %s",
 		    check_proc(h, proc), check_ring(h, period->ring),
 		    check_proc(h, ring->member[i]),
 		    !h->proc[ring->member[i]].alive ? "dead" :
-		    check_ring(h, other == NULL ? NONE : other->ring));
+		    check_ring(h, other == nullptr ? NONE : other->ring));
 		return v14_text;
 	}
-	return NULL;
+	return nullptr;
 }
 
 const char *
@@ -59,10 +59,10 @@ check_v14_unsettled(const struct history *h, bool apart)
 		if (!h->proc[i].alive)
 			continue;
 		text = v14_unsettled_one(h, i, alive_count, apart);
-		if (text != NULL)
+		if (text != nullptr)
 			return text;
 	}
-	return NULL;
+	return nullptr;
 }
 
 const char *
@@ -81,7 +81,7 @@ check_v14_undelivered(const struct history *h)
 			    p->originated[0] + p->originated[1]);
 			return v14_text;
 		}
-		if (period != NULL
+		if (period != nullptr
 		    && history_next(h, period) != h->ring[period->ring].order_count) {
 			(void) snprintf(v14_text, sizeof v14_text, "%s delivered up to %" PRIu32
 			    " of %zu messages of %s", check_proc(h, i), period->order_next,
@@ -89,7 +89,7 @@ check_v14_undelivered(const struct history *h)
 			return v14_text;
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 const struct checker check_v14_liveness = {

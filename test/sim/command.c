@@ -45,7 +45,7 @@ argument_number(const char *text, uint64_t *ret_value)
 {
 	char *end;
 
-	if (text == NULL || *text < '0' || *text > '9')
+	if (text == nullptr || *text < '0' || *text > '9')
 		return -EINVAL;
 	errno = 0;
 	*ret_value = strtoull(text, &end, 0);
@@ -108,7 +108,7 @@ argument_property(struct arguments *a, const char *name)
 	const struct sim_app *app = a->subject->app;
 	uint32_t property = property_named(a, name, 1, PROPERTY_END);
 
-	if (property == 0 && app != NULL)
+	if (property == 0 && app != nullptr)
 		property = property_named(a, name, app->property_first, app->property_end);
 	a->options.only = property;
 	a->campaign.only = property;
@@ -148,7 +148,7 @@ argument_file(struct arguments *a, const char *name, const char *value)
 		{ "--resume", &a->state_file },
 	};
 
-	for (size_t i = 0; value != NULL && i < sizeof files / sizeof *files; i++) {
+	for (size_t i = 0; value != nullptr && i < sizeof files / sizeof *files; i++) {
 		if (strcmp(name, files[i].name) == 0) {
 			*files[i].file = value;
 			return 0;
@@ -176,9 +176,9 @@ argument_value(struct arguments *a, const char *name, const char *value)
 		return argument_u32(value, 1, TOTEM_NODES_MAX, &a->campaign.nodes_max);
 	if (strcmp(name, "--jobs") == 0)
 		return argument_u32(value, 1, 64, &a->campaign.jobs);
-	if (strcmp(name, "--mutant") == 0 && value != NULL)
+	if (strcmp(name, "--mutant") == 0 && value != nullptr)
 		return argument_lie(a, value);
-	if (strcmp(name, "--only") == 0 && value != NULL)
+	if (strcmp(name, "--only") == 0 && value != nullptr)
 		return argument_property(a, value);
 	return argument_file(a, name, value);
 }
@@ -207,9 +207,9 @@ arguments_read(struct arguments *a, int argc, char **argv)
 		if (taken < 0)
 			return taken;
 	}
-	if (a->state_file != NULL && a->campaign.only != 0)
+	if (a->state_file != nullptr && a->campaign.only != 0)
 		return -EINVAL;		/* the file does not store which property was checked */
-	if (a->draw != 0 && a->scenario == NULL)
+	if (a->draw != 0 && a->scenario == nullptr)
 		return -EINVAL;
 	if (a->trace)
 		a->options.story = stdout;
@@ -240,7 +240,7 @@ run_one(const struct arguments *a)
 {
 	struct sim_options options = a->options;
 	const struct sim_result *result;
-	const char *missed = NULL;
+	const char *missed = nullptr;
 	struct sim *sim;
 	uint32_t failed;
 
@@ -256,7 +256,7 @@ run_one(const struct arguments *a)
 		missed = reach_end(options.story);
 		sim->options.story = a->options.story;
 	}
-	if (failed == 0 && missed != NULL)
+	if (failed == 0 && missed != nullptr)
 		(void) printf("%s: the run does not reach: %s\n", a->scenario, missed);
 	if (failed != 0)
 		(void) printf("[%9" PRIu64 ".%03" PRIu64 " ms] VIOLATED %s: %s\n",
@@ -268,9 +268,9 @@ run_one(const struct arguments *a)
 		    result->seed, result->nodes, result->simulated_ns / MS_NS,
 		    result->count[COUNT_APP], result->count[COUNT_REGULAR],
 		    result->converge_ns / MS_NS,
-		    failed == 0 && missed == NULL ? "passed" : "failed");
+		    failed == 0 && missed == nullptr ? "passed" : "failed");
 	sim = sim_free(sim);
-	return failed == 0 && missed == NULL ? 0 : 1;
+	return failed == 0 && missed == nullptr ? 0 : 1;
 }
 
 /* Refuses acts that only the other program knows: client processes send the messages in vc, and
@@ -278,7 +278,7 @@ run_one(const struct arguments *a)
 static int
 plan_fits(const struct arguments *a)
 {
-	if (a->subject->app == NULL && plan_is_of_quorum(&a->plan)) {
+	if (a->subject->app == nullptr && plan_is_of_quorum(&a->plan)) {
 		(void) fprintf(stderr, "%s: a run about quorum is not for vs but for vc\n",
 		    a->scenario);
 		return -EINVAL;
@@ -286,12 +286,12 @@ plan_fits(const struct arguments *a)
 	for (size_t i = 0; i < a->plan.count; i++) {
 		const struct act *act = &a->plan.act[i];
 
-		if (a->subject->app != NULL ? act->kind != ACT_SEND : !act_is_of_process(act))
+		if (a->subject->app != nullptr ? act->kind != ACT_SEND : !act_is_of_process(act))
 			continue;
 		(void) fprintf(stderr, "%s: \"", a->scenario);
 		act_write(act, stderr);
 		(void) fprintf(stderr, "\" is not for %s but for %s\n", a->subject->program,
-		    a->subject->app != NULL ? "vs" : "vc");
+		    a->subject->app != nullptr ? "vs" : "vc");
 		return -EINVAL;
 	}
 	return 0;
@@ -303,7 +303,7 @@ plan_load(struct arguments *a)
 	FILE *in = fopen(a->scenario, "re");
 	int r;
 
-	if (in == NULL) {
+	if (in == nullptr) {
 		perror(a->scenario);
 		return -EINVAL;
 	}
@@ -320,7 +320,7 @@ plan_keep(const struct arguments *a)
 {
 	FILE *out = strcmp(a->write, "-") == 0 ? stdout : fopen(a->write, "we");
 
-	if (out == NULL) {
+	if (out == nullptr) {
 		perror(a->write);
 		return 2;
 	}
@@ -339,12 +339,12 @@ run_single(struct arguments *a)
 		.limit_seconds = a->limit_seconds, .quiet = a->quiet,
 	};
 
-	if (a->scenario != NULL && plan_load(a) < 0)
+	if (a->scenario != nullptr && plan_load(a) < 0)
 		return 2;
-	if (a->scenario != NULL && a->options.seed != 0)
+	if (a->scenario != nullptr && a->options.seed != 0)
 		/* the same acts with other random numbers */
 		a->plan.world.seed = a->options.seed;
-	if (a->scenario == NULL && (a->shrink || a->write != NULL)) {
+	if (a->scenario == nullptr && (a->shrink || a->write != nullptr)) {
 		if ((modes_choose(&a->options) & MODES_OWN_RUN) != 0) {
 			(void) fprintf(stderr, "%s: runs in the modes SIM_SICK and SIM_LINKS=only "
 			    "cannot be recorded\n", a->subject->program);
@@ -361,9 +361,9 @@ run_single(struct arguments *a)
 		(void) fprintf(stderr, "%s: this run does not fail\n", a->subject->program);
 		return 2;
 	}
-	if (a->write != NULL && plan_keep(a) != 0)
+	if (a->write != nullptr && plan_keep(a) != 0)
 		return 2;
-	if (a->shrink && a->write == NULL)
+	if (a->shrink && a->write == nullptr)
 		plan_write(&a->plan, stdout);
 	return run_one(a);
 }
@@ -386,7 +386,7 @@ command_main(int argc, char **argv, const struct subject *subject)
 	}
 	if (a.mutants)
 		return campaign_mutants(&a.campaign) == 0 ? 0 : 1;
-	if (a.many && a.state_file != NULL)
+	if (a.many && a.state_file != nullptr)
 		return campaign_long(&a.campaign, a.state_file) == 0 ? 0 : 1;
 	if (a.many)
 		return campaign_run(&a.campaign) == 0 ? 0 : 1;

@@ -12,10 +12,10 @@
 static void
 contract_refused(const struct totem_config *config)
 {
-	struct totem *totem = NULL;
+	struct totem *totem = nullptr;
 
 	cs_assert(totem_new(config, &totem) == -EINVAL);
-	cs_assert(totem == NULL);
+	cs_assert(totem == nullptr);
 }
 
 /* An invalid configuration gives no totem. */
@@ -48,7 +48,7 @@ contract_new(const struct totem_config *config)
 	twice[0] = 0;
 	bad.peer_count = 1;
 	contract_refused(&bad);
-	cs_assert(totem_free(NULL) == NULL);
+	cs_assert(totem_free(nullptr) == nullptr);
 }
 
 /* Makes the queries of the daemon's status commands. */
@@ -82,11 +82,11 @@ void
 contract_misuse(struct sim *sim, struct host *host)
 {
 	uint64_t now_ns = host_clock(sim, host);
-	uint32_t peers[TOTEM_NODES_MAX] = { 0 };
+	uint32_t peers[TOTEM_NODES_MAX] = {};
 
 	cs_assert(totem_submit_parts(host->totem, now_ns, TOTEM_QUEUE_APP, TOTEM_AGREED,
 	    &(struct totem_part) { sim->scratch, TOTEM_MESSAGE_BYTES_MAX + 1u }, 1,
-	    NULL) == -EMSGSIZE);
+	    nullptr) == -EMSGSIZE);
 	cs_assert(totem_reconfigure(host->totem, now_ns, &sim->timing, peers, 1) == -EINVAL);
 	peers[0] = host->node_id;
 	cs_assert(totem_reconfigure(host->totem, now_ns, &sim->timing, peers, 1) == -EINVAL);
@@ -109,8 +109,8 @@ contract_left(struct sim *sim, struct host *host)
 	cs_assert(totem_state(host->totem) == TOTEM_IDLE);
 	cs_assert(totem_deadline(host->totem) == NEVER);
 	cs_assert(totem_submit_parts(host->totem, now_ns, TOTEM_QUEUE_APP, TOTEM_AGREED,
-	    &(struct totem_part) { sim->scratch, 1 }, 1, NULL) == -ESHUTDOWN);
-	cs_assert(totem_datagram(host->totem, now_ns, sim->scratch, 100, NULL) ==
+	    &(struct totem_part) { sim->scratch, 1 }, 1, nullptr) == -ESHUTDOWN);
+	cs_assert(totem_datagram(host->totem, now_ns, sim->scratch, 100, nullptr) ==
 	    TOTEM_DROP_STATE);
 	totem_settle(host->totem, now_ns);
 	totem_expire(host->totem, now_ns + SEC_NS);

@@ -156,7 +156,7 @@ world_pauses(struct world *w)
 		return;
 	w->pause_at_ns = sim->now_ns + dice(&w->prng, 200 * MS_NS, 2 * SEC_NS);
 	host = &sim->host[prng_below(&w->prng, sim->node_count)];
-	if (host->totem == NULL || host->paused)
+	if (host->totem == nullptr || host->paused)
 		return;
 	host_pause(sim, host);
 	w->paused = host->index;
@@ -173,7 +173,7 @@ world_load(struct world *w)
 		return;
 	w->load_at_ns = sim->now_ns + LOAD_GAP_NS;
 	host = &sim->host[prng_below(&w->prng, sim->node_count)];
-	if (host->totem == NULL || host->paused)
+	if (host->totem == nullptr || host->paused)
 		return;
 	workload_want(sim, host, (uint32_t) dice_scaled(&w->prng, 64, 20000),
 	    dice_ppm(&w->prng, 100000));
@@ -203,7 +203,7 @@ world_settle(struct world *w)
 {
 	uint64_t end_ns = w->sim->now_ns + 10 * SEC_NS + 5 * w->sim->timing.token_ns;
 
-	while (check_v14_unsettled(&w->sim->history, false) != NULL) {
+	while (check_v14_unsettled(&w->sim->history, false) != nullptr) {
 		if (w->sim->now_ns >= end_ns)
 			return false;
 		world_tick(w);
@@ -240,7 +240,7 @@ world_free(struct world *w)
 {
 	w->sim = sim_free(w->sim);
 	free(w);
-	return NULL;
+	return nullptr;
 }
 
 static const struct ring *
@@ -248,7 +248,7 @@ node_ring(const struct sim *sim, uint32_t host)
 {
 	const struct period *period = history_period(&sim->history, sim->host[host].proc);
 
-	return period == NULL ? NULL : &sim->history.ring[period->ring];
+	return period == nullptr ? nullptr : &sim->history.ring[period->ring];
 }
 
 static void
@@ -257,7 +257,7 @@ watch_look(struct world *w, uint32_t host, struct mistakes *mistakes)
 	const struct proc *proc = &w->sim->history.proc[w->sim->host[host].proc];
 	const struct ring *ring = node_ring(w->sim, host);
 	struct watch *watch = &w->watch[host];
-	bool whole = ring != NULL && ring->member_count == w->sim->node_count;
+	bool whole = ring != nullptr && ring->member_count == w->sim->node_count;
 	bool changed = proc->period_count != watch->period_count;
 
 	if (!watch->wrong && (changed || proc->state != TOTEM_OPERATIONAL || !whole)) {
@@ -333,7 +333,7 @@ crash_time(struct world *w, uint32_t victim, struct score *score, enum crash cra
 		for (uint32_t i = 0; i < w->sim->node_count; i++) {
 			const struct ring *ring = node_ring(w->sim, i);
 
-			if (i == victim || knows[i] || ring == NULL
+			if (i == victim || knows[i] || ring == nullptr
 			    || procs_have(ring->member, ring->member_count, dead))
 				continue;
 			knows[i] = true;
@@ -396,7 +396,7 @@ score_done(struct score *score)
 static struct mistakes
 score_sum(const struct score *score)
 {
-	struct mistakes sum = { 0 };
+	struct mistakes sum = {};
 
 	for (uint32_t i = 0; i < PLACE_MAX; i++) {
 		sum.count += score->mistakes[i].count;
@@ -521,7 +521,7 @@ argument(const char *text, uint64_t *ret_value)
 {
 	char *end;
 
-	if (text == NULL || *text < '0' || *text > '9')
+	if (text == nullptr || *text < '0' || *text > '9')
 		return -EINVAL;
 	errno = 0;
 	*ret_value = strtoull(text, &end, 10);
@@ -542,9 +542,9 @@ main(int argc, char **argv)
 		    strcmp(argv[i], "--crashes") == 0 ? &effort.crashes :
 		    strcmp(argv[i], "--seed") == 0 ? &effort.seed :
 		    strcmp(argv[i], "--nodes") == 0 ? &nodes :
-		    strcmp(argv[i], "--silence") == 0 ? &silence_ms : NULL;
+		    strcmp(argv[i], "--silence") == 0 ? &silence_ms : nullptr;
 
-		if (value == NULL || argument(argv[i + 1], value) < 0) {
+		if (value == nullptr || argument(argv[i + 1], value) < 0) {
 			(void) fputs(usage, stderr);
 			return 2;
 		}

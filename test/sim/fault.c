@@ -90,7 +90,7 @@ fault_restart(struct sim *sim, struct host *host)
 	};
 	enum host_storage storage = HOST_INTACT;
 
-	if (host->totem != NULL)
+	if (host->totem != nullptr)
 		return;
 	if (dice_ppm(&sim->chance, 400000))
 		storage = (enum host_storage) dice(&sim->chance, HOST_STALE, HOST_MISSING);
@@ -101,7 +101,7 @@ fault_restart(struct sim *sim, struct host *host)
 static void
 fault_stop(struct sim *sim, struct host *host, enum sim_fault kind)
 {
-	if (host->totem == NULL)
+	if (host->totem == nullptr)
 		return;
 	if (kind == FAULT_LEAVE && !host->paused)
 		fault_act(sim, ACT_LEAVE, host->index, 0, 0);
@@ -205,7 +205,7 @@ fault_extra(struct sim *sim, enum sim_fault kind)
 	uint32_t which = kind == FAULT_STRANGER, id = fault_victim(sim)->node_id;
 	uint64_t other_cluster = 0;
 
-	if (sim->host[sim->node_count + which].totem != NULL) {
+	if (sim->host[sim->node_count + which].totem != nullptr) {
 		fault_act(sim, ACT_INTRUDER_OFF, which, 0, 0);
 		return;
 	}
@@ -236,7 +236,7 @@ fault_stop_island(struct sim *sim, uint32_t island)
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		const struct host *host = &sim->host[i];
 
-		if (host->island != island || host->totem == NULL || host->paused)
+		if (host->island != island || host->totem == nullptr || host->paused)
 			continue;
 		fault_act(sim, ACT_PAUSE, i, 0, 0);
 		fault_undo_later(sim, UNDO_PAUSE, i, 0,
@@ -247,7 +247,7 @@ fault_stop_island(struct sim *sim, uint32_t island)
 static void
 fault_on_process(struct sim *sim, struct host *host, enum sim_fault kind)
 {
-	if (host->totem == NULL || host->paused)
+	if (host->totem == nullptr || host->paused)
 		return;
 	if (kind == FAULT_PAUSE && sim->stops_islands && dice_ppm(&sim->chance, 500000)) {
 		fault_stop_island(sim, host->island);
@@ -274,7 +274,7 @@ fault_holes(struct sim *sim, struct host *host)
 {
 	bool all = dice_ppm(&sim->chance, 400000), alone = dice_ppm(&sim->chance, 400000);
 
-	if (host->totem == NULL || host->paused)
+	if (host->totem == nullptr || host->paused)
 		return;
 	/* All data frames of the node get lost, or some of them.  In some runs other nodes send
 	 * messages after them. */
@@ -295,7 +295,7 @@ fault_holes(struct sim *sim, struct host *host)
 static void
 fault_parting(struct sim *sim, struct host *host)
 {
-	if (host->totem == NULL || host->paused)
+	if (host->totem == nullptr || host->paused)
 		return;
 	fault_act(sim, ACT_HOLES, host->index, 0, MILLION);
 	for (uint32_t i = 0; i < sim->node_count; i++)
@@ -312,7 +312,7 @@ fault_part_soon(struct sim *sim, const struct host *host, enum totem_state state
 	uint64_t rotation_ns = 0, span_ns;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			rotation_ns += sim->network.delay_ns + sim->network.jitter_ns / 2 +
 			    20 * US_NS;
 	/* RECOVERY needs two rotations to exchange the messages, one to find that all nodes have
@@ -592,7 +592,7 @@ fault_happening(struct sim *sim, const struct happening *happening)
 			    happening->other);
 		return;
 	}
-	if (!sim->faults_on || sim->options.plan != NULL)
+	if (!sim->faults_on || sim->options.plan != nullptr)
 		return;
 	if (happening->kind == HAPPEN_AMBUSH && happening->value != 0) {
 		fault_part(sim, host, (enum totem_state) happening->value);
@@ -627,6 +627,6 @@ fault_heal(struct sim *sim)
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		if (!leave_dead || (!some_alive && i + 1 == sim->node_count))
 			fault_restart(sim, &sim->host[i]);
-		some_alive = some_alive || sim->host[i].totem != NULL;
+		some_alive = some_alive || sim->host[i].totem != nullptr;
 	}
 }

@@ -68,7 +68,7 @@ flow_before(const struct sim *sim, const struct wire_token *token)
 		    && flow->token_seq == token->token_seq - 1)
 			return flow;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -122,7 +122,7 @@ flow_asked(struct sim *sim, const struct host *host, const struct wire_token *to
 	uint64_t last_ns = host->flow.at_ns;
 	bool nobody = true;
 
-	if (sim->options.app != NULL)
+	if (sim->options.app != nullptr)
 		return;		/* the daemons ask by themselves */
 	for (uint32_t i = 0; i < sim->host_count; i++)
 		nobody = nobody && !sim->host[i].brake && sim->host[i].brake_ns < last_ns;
@@ -211,7 +211,7 @@ flow_sent(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
 		return;
 	}
 	before = flow_before(sim, &token);
-	if (before != NULL)
+	if (before != nullptr)
 		flow_braked(sim, host, &token, before);
 	if (ring_id_equal(&last->ring, &token.ring)) {
 		flow_rotation(sim, host, &token);

@@ -142,7 +142,7 @@ forge_is_unplaced(const struct breakage *b, const uint8_t *body)
 static const struct breakage *
 forge_choose(uint8_t type, const uint8_t *data, size_t len, struct prng *prng)
 {
-	const struct breakage *chosen = NULL;
+	const struct breakage *chosen = nullptr;
 	uint64_t count = 0;
 
 	for (size_t i = 0; i < BREAKAGE_COUNT; i++) {
@@ -191,7 +191,7 @@ forge_frame(const struct frame *frame, struct prng *prng, uint8_t *data)
 		return len;
 	}
 	b = forge_choose(header.type, data, len, prng);
-	if (b == NULL)
+	if (b == nullptr)
 		return 0;
 	value = forge_value(b, data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
 	if (b->width == CUT)

@@ -60,12 +60,10 @@ is_sick(uint32_t host)
 }
 
 static enum sim_verdict
-filter(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+filter(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *, size_t)
 {
 	const struct fault *fault = scene.fault;
 
-	(void) data;
-	(void) len;
 	if (!scene.active || (fault->named == PAIR && !(is_sick(from) && is_sick(to))))
 		return FRAME_PASS;
 	return prng_below(&sim->chance, 100) < (is_sick(to) ? fault->in
@@ -142,7 +140,7 @@ play(uint64_t seed)
 	for (uint32_t i = 0; i < scene.nodes * scene.nodes; i++)
 		if (!scene.named[i / scene.nodes][i % scene.nodes])
 			scene.wrong = "a verdict is missing";
-	for (scene.active = false; scene.wrong == NULL
+	for (scene.active = false; scene.wrong == nullptr
 	    && (tick(sim, ms) > 0 || ms < LIMIT_MS + MERGE_MS); ms += TICK_MS)
 		if (ms > LIMIT_MS + CURE_MS)
 			scene.wrong = "a verdict outlasts the fault";
@@ -155,7 +153,7 @@ int
 main(int argc, char **argv)
 {
 	static const uint32_t sizes[] = { 2, 3, 5, 16 };
-	struct prng prng = { .state = argc > 1 ? strtoull(argv[1], NULL, 10) : 1 };
+	struct prng prng = { .state = argc > 1 ? strtoull(argv[1], nullptr, 10) : 1 };
 	int status = 0;
 
 	for (size_t f = 0; f < sizeof faults / sizeof faults[0]; f++) {
@@ -168,8 +166,8 @@ main(int argc, char **argv)
 			scene.second = (scene.first + 2) % scene.nodes;
 			play(prng_u64(&prng));
 			longest_ms = scene.named_ms > longest_ms ? scene.named_ms : longest_ms;
-			status |= scene.wrong != NULL;
-			if (scene.wrong != NULL)
+			status |= scene.wrong != nullptr;
+			if (scene.wrong != nullptr)
 				(void) printf("not ok - %s, %u nodes, bypass %d, sender %d: %s\n",
 				    faults[f].name, scene.nodes, scene.bypasses, scene.sends,
 				    scene.wrong);

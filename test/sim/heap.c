@@ -67,5 +67,5 @@ void
 heap_done(struct heap *heap)
 {
 	free(heap->entry);
-	*heap = (struct heap) { 0 };
+	*heap = (struct heap) {};
 }

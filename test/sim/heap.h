@@ -6,7 +6,6 @@
  */
 #ifndef SIM_HEAP_H
 #define SIM_HEAP_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

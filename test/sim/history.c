@@ -46,7 +46,7 @@ history_done(struct history *h)
 	free(h->move);
 	free(h->message);
 	free(h->scratch);
-	*h = (struct history) { 0 };
+	*h = (struct history) {};
 }
 
 bool
@@ -118,7 +118,7 @@ history_period(const struct history *h, uint32_t proc)
 {
 	const struct proc *p = &h->proc[proc];
 
-	return p->period_count == 0 ? NULL : &p->period[p->period_count - 1];
+	return p->period_count == 0 ? nullptr : &p->period[p->period_count - 1];
 }
 
 struct period *
@@ -129,7 +129,7 @@ history_period_in(const struct history *h, uint32_t proc, uint32_t ring)
 	for (size_t i = p->period_count; i-- > 0;)
 		if (p->period[i].ring == ring)
 			return &p->period[i];
-	return NULL;
+	return nullptr;
 }
 
 const struct message *
@@ -138,10 +138,10 @@ history_placed(const struct history *h, uint32_t ring, size_t place, size_t term
 	const struct message *m = &h->message[h->ring[ring].order[place]];
 
 	if (m->ring != ring || m->order != place || m->term > term)
-		return NULL;
+		return nullptr;
 	for (size_t past = m->term; past < term; past++)
 		if (seq_lt(h->ring[ring].cut[past], m->seq))
-			return NULL;
+			return nullptr;
 	return m;
 }
 
@@ -151,8 +151,8 @@ history_next(const struct history *h, const struct period *period)
 	size_t place = period->order_next;
 
 	while (place < h->ring[period->ring].order_count
-	    && history_placed(h, period->ring, place, h->ring[period->ring].cut_count) == NULL
-	    && history_placed(h, period->ring, place, period->term) == NULL)
+	    && history_placed(h, period->ring, place, h->ring[period->ring].cut_count) == nullptr
+	    && history_placed(h, period->ring, place, period->term) == nullptr)
 		place++;
 	return place;
 }
@@ -227,7 +227,7 @@ history_members_copy(const struct history *h, const struct event *event, size_t 
 
 	if (event->member_count > TOTEM_NODES_MAX || history_members(h, event, procs) < 0) {
 		*ret_count = 0;
-		return NULL;
+		return nullptr;
 	}
 	copy = util_alloc(TOTEM_NODES_MAX * sizeof *copy);
 	if (event->member_count > 0)
@@ -252,7 +252,7 @@ add_transitional(struct history *h, const struct event *event)
 	uint32_t to = history_ring_get(h, &event->next);
 	uint32_t move;
 
-	if (period == NULL)
+	if (period == nullptr)
 		return;
 	move = history_move_find(h, period->ring, to);
 	if (move == NONE) {
@@ -277,7 +277,7 @@ add_regular(struct history *h, const struct event *event)
 	uint32_t to = history_ring_get(h, &event->ring);
 	struct ring *ring = &h->ring[to];
 
-	if (period != NULL) {
+	if (period != nullptr) {
 		period->closed = true;
 		if (period->move != NONE && h->move[period->move].to == to
 		    && h->move[period->move].first == NONE)
@@ -306,7 +306,7 @@ add_originate(struct history *h, const struct event *event)
 	struct message *m;
 	struct ring *ring;
 
-	if (event->message == NONE || period == NULL)
+	if (event->message == NONE || period == nullptr)
 		return;
 	m = &h->message[event->message];
 	ring = &h->ring[period->ring];
@@ -357,7 +357,7 @@ add_deliver(struct history *h, const struct event *event)
 	struct message *m;
 	size_t word = event->message / 64;
 
-	if (event->message == NONE || period == NULL)
+	if (event->message == NONE || period == nullptr)
 		return;
 	m = &h->message[event->message];
 	if (word >= p->delivered_words) {
@@ -426,7 +426,7 @@ history_add(struct history *h, const struct event *event)
 	case EVENT_STATE:
 		h->proc[event->proc].state = event->to;
 		period = history_period(h, event->proc);
-		if (period != NULL && event->to == TOTEM_RECOVERY)
+		if (period != nullptr && event->to == TOTEM_RECOVERY)
 			period->recoveries++;
 		break;
 	case EVENT_ORIGINATE:
@@ -446,7 +446,7 @@ history_add(struct history *h, const struct event *event)
 		break;
 	case EVENT_ACTIVATE:
 		period = history_period(h, event->proc);
-		if (period != NULL)
+		if (period != nullptr)
 			period->activated = true;
 		break;
 	case EVENT_SUBMIT:

@@ -13,7 +13,6 @@
  */
 #ifndef SIM_HISTORY_H
 #define SIM_HISTORY_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -21,13 +21,13 @@ kept_start(struct sim *sim, struct host *host, enum host_storage storage,
 	kept->writing = false;
 	kept->missing |= storage != HOST_INTACT;
 	if (!host->up && host->generation > 0) {
-		kept->promises = (struct totem_promises) { 0 };
+		kept->promises = (struct totem_promises) {};
 		config->promises_since_ns = host_clock(sim, host);
 		if (kept->missing)
 			kept->lost_ns = sim->now_ns;
 	}
 	config->promises = &kept->promises;
-	config->holders = kept->missing ? NULL : &kept->stored;
+	config->holders = kept->missing ? nullptr : &kept->stored;
 	config->stores_holders = true;
 }
 
@@ -63,9 +63,9 @@ kept_linger(const struct sim *sim, struct host *host)
 void
 kept_datagram(const struct sim *sim, const struct host *host, const struct frame *frame)
 {
-	if (host->kept.lingering != NULL && host_clock(sim, host) < host->kept.linger_ns)
+	if (host->kept.lingering != nullptr && host_clock(sim, host) < host->kept.linger_ns)
 		(void) totem_datagram(host->kept.lingering, host_clock(sim, host), frame->data,
-		    frame->len, NULL);
+		    frame->len, nullptr);
 }
 
 void
@@ -74,7 +74,7 @@ kept_linger_end(const struct sim *sim, struct host *host)
 	struct kept *kept = &host->kept;
 	const uint64_t now_ns = host_clock(sim, host);
 
-	if (kept->lingering == NULL)
+	if (kept->lingering == nullptr)
 		return;
 	totem_holders_left(kept->lingering, now_ns < kept->linger_ns ? now_ns : kept->linger_ns,
 	    &kept->stored);

@@ -82,12 +82,13 @@ host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 	for (uint32_t i = 0; output->kind == TOTEM_SEND && output->to_count == 0
 	    && i < sim->host_count; i++)
 		lanes_send(sim, host, &sim->host[i], frame, output->links, by_group);
-	for (size_t i = 0; output->kind == TOTEM_SEND && output->to != NULL
+	for (size_t i = 0; output->kind == TOTEM_SEND && output->to != nullptr
 	    && i < output->to_count; i++) {
 		struct host *to = network_find(sim, output->to[i]);
 
-		if (to != NULL && to != host)
-			lanes_send(sim, host, to, frame, output->routes != NULL ? output->routes[i]
+		if (to != nullptr && to != host)
+			lanes_send(sim, host, to, frame,
+			    output->routes != nullptr ? output->routes[i]
 			    : output->links, by_group);
 	}
 	frame_put(frame);
@@ -146,7 +147,7 @@ host_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 
 	if (!host->watched)
 		return;
-	if (sim->options.app != NULL) {
+	if (sim->options.app != nullptr) {
 		sim->result.count[COUNT_DELIVERED]++;
 		sim->options.app->deliver(sim, host, output);
 		return;
@@ -190,7 +191,7 @@ host_last_words(struct sim *sim, struct host *host)
 	for (size_t i = 0; i < host->words.to_count; i++) {
 		struct host *to = network_find(sim, host->words.to[i]);
 
-		if (to != NULL && to != host)
+		if (to != nullptr && to != host)
 			lanes_send(sim, host, to, frame, UINT8_MAX, false);
 	}
 	frame_put(frame);
@@ -215,7 +216,7 @@ host_configuration(struct sim *sim, struct host *host, const struct totem_config
 	event.cause = config->cause;
 	sim->last_change_ns = sim->now_ns;
 	record_event(sim, &event);
-	if (sim->options.app != NULL) {
+	if (sim->options.app != nullptr) {
 		sim->options.app->configuration(sim, host, config);
 		return;
 	}
@@ -359,7 +360,7 @@ host_turn(struct sim *sim, struct host *host)
 {
 	if (!host->watched)
 		return false;
-	return sim->options.app != NULL ? sim->options.app->turn(sim, host) :
+	return sim->options.app != nullptr ? sim->options.app->turn(sim, host) :
 	    host_synchronise(sim, host);
 }
 
@@ -381,7 +382,7 @@ host_flush(struct sim *sim, struct host *host)
 {
 	struct message message = { .queue = TOTEM_QUEUE_APP, .kind = MESSAGE_APP };
 
-	while (host->totem != NULL && host->pending_count > 0 && sim->check.failed == 0) {
+	while (host->totem != nullptr && host->pending_count > 0 && sim->check.failed == 0) {
 		const struct pending *next = &host->pending[host->pending_first];
 
 		message.len = next->len;
@@ -439,11 +440,11 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 		.frame_bytes_max = host->frame_bytes, .seq_first = sim->seq_first,
 		.window_frames_max = sim->window_frames_max, .learn_peers = sim->learn_peers,
 		.peers = peers, .timing = sim->timing, .trace_host = host,
-		.trace = host->watched ? host_trace : NULL, .links = lanes_of(sim, host),
+		.trace = host->watched ? host_trace : nullptr, .links = lanes_of(sim, host),
 	};
 	struct event event;
 
-	cs_assert(host->totem == NULL);
+	cs_assert(host->totem == nullptr);
 	lists_start(sim, host);
 	lists_name(host, &config);
 	config.large_members = (sim->modes & MODE_LARGE) != 0 ? 3 : 0;
@@ -458,7 +459,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	host->timer_at_ns = NEVER;
 	host->busy_until_ns = host->apart_until_ns = 0;
 	host->work_due = host->retry_due = host->paused = false;
-	host->barrier = (struct barrier) { 0 };
+	host->barrier = (struct barrier) {};
 	host->source = NONE;
 	if (host->watched) {
 		host->proc = history_proc_new(&sim->history, host->index, host->node_id,
@@ -472,11 +473,11 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	    (unsigned long long) config.ring_seq_floor);
 	if (sim->timing_default)
 		/* the defaults, which are the same */
-		config.timing = (struct totem_timing) { 0 };
-	if (host->generation == 1 && sim->options.app == NULL)
+		config.timing = (struct totem_timing) {};
+	if (host->generation == 1 && sim->options.app == nullptr)
 		contract_new(&config);
 	cs_assert(totem_new(&config, &host->totem) == 0);
-	if (sim->options.app != NULL && host->watched)
+	if (sim->options.app != nullptr && host->watched)
 		sim->options.app->start(sim, host);
 	if ((sim->modes & MODE_HEALTH) != 0)
 		totem_health_watch(host->totem);
@@ -499,7 +500,7 @@ host_end(struct sim *sim, struct host *host)
 {
 	const struct totem_stats *stats = totem_stats(host->totem);
 
-	if (sim->options.app != NULL && host->watched)
+	if (sim->options.app != nullptr && host->watched)
 		sim->options.app->end(sim, host);
 	for (size_t i = 0; host->watched && i < TOTEM_STATE_COUNT; i++) {
 		sim->result.entered[i] += stats->entered[i];
@@ -509,7 +510,7 @@ host_end(struct sim *sim, struct host *host)
 		sim->result.entered_for[i] += stats->entered_for[i];
 	for (size_t i = 0; host->watched && i < TOTEM_DROP_COUNT; i++)
 		sim->result.dropped[i] += stats->dropped[i];
-	host->totem = host->kept.lingering != NULL ? NULL : totem_free(host->totem);
+	host->totem = host->kept.lingering != nullptr ? nullptr : totem_free(host->totem);
 	host->generation++;
 	host->paused = host->leaving = false;
 	host->words.len = 0;
@@ -525,7 +526,7 @@ host_kill(struct sim *sim, struct host *host)
 {
 	struct event event = host_event(sim, host, EVENT_CRASH);
 
-	if (host->totem == NULL)
+	if (host->totem == nullptr)
 		return;
 	if (host->watched)
 		record_event(sim, &event);
@@ -537,7 +538,7 @@ host_leave(struct sim *sim, struct host *host)
 {
 	struct event event = host_event(sim, host, EVENT_LEAVE);
 
-	if (sim->options.app != NULL && host->watched) {
+	if (sim->options.app != nullptr && host->watched) {
 		sim->options.app->leave(sim, host);
 		host_carry_out(sim, host);
 	}
@@ -588,7 +589,8 @@ host_datagram(struct host *host, uint64_t now_ns, const struct frame *frame, boo
 	uint32_t sender = 0;
 	struct buf_reader in = buf_reader(frame->data, frame->len);
 
-	(void) totem_datagram(host->totem, now_ns, frame->data, frame->len, ask ? &sender : NULL);
+	(void) totem_datagram(host->totem, now_ns, frame->data, frame->len,
+	    ask ? &sender : nullptr);
 	(void) buf_get_bytes(&in, FRAME_SENDER_AT);
 	cs_assert(sender == 0 || sender == buf_get_u32(&in));
 }
@@ -647,7 +649,7 @@ host_stored(struct sim *sim, struct host *host, const struct happening *happenin
 {
 	struct storage *storage = &host->storage;
 
-	if (host->totem == NULL || host->generation != happening->generation) {
+	if (host->totem == nullptr || host->generation != happening->generation) {
 		/* The process died during the write, so the file may have the old or the new
 		 * content. */
 		if (dice_ppm(&sim->prng, 500000) && storage->value > 0
@@ -667,7 +669,7 @@ host_happening(struct sim *sim, const struct happening *happening)
 {
 	struct host *host = &sim->host[happening->host];
 	struct happening again = *happening;
-	bool stale = host->totem == NULL || host->generation != happening->generation;
+	bool stale = host->totem == nullptr || host->generation != happening->generation;
 
 	if (stale && happening->kind != HAPPEN_STORED)
 		return;

@@ -57,7 +57,7 @@ host_trace(void *context, const struct totem_trace *trace)
 		play_state_entered(sim, host->index, event.to);
 		break;
 	case TOTEM_TRACE_ORIGINATE:
-		if (!host->watched || sim->options.app != NULL)
+		if (!host->watched || sim->options.app != nullptr)
 			break;
 		event = host_event(sim, host, EVENT_ORIGINATE);
 		event.message = history_submitted(&sim->history, host->proc, trace->a);
@@ -67,7 +67,7 @@ host_trace(void *context, const struct totem_trace *trace)
 		break;
 	case TOTEM_TRACE_CONDEMN:
 		sim->result.count[COUNT_CONDEMNED]++;
-		if (sim->tale != NULL)
+		if (sim->tale != nullptr)
 			tale_condemned(sim, trace->node, (enum totem_cause) trace->c);
 		break;
 	case TOTEM_TRACE_PATHS:

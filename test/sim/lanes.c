@@ -54,7 +54,7 @@ lanes_init(struct sim *sim)
 
 	links->chance.state = sim->options.seed * UINT64_C(0xd6e8feb86659fd93) + 3;
 	links->count = 1;
-	sim->no_bridges |= !sim->options.calm && sim->options.plan == NULL
+	sim->no_bridges |= !sim->options.calm && sim->options.plan == nullptr
 	    && sim->options.seed % 4 == 2;
 	if (sim->options.calm || (!dice_ppm(&links->chance, 333333) && !fail))
 		return;
@@ -130,7 +130,7 @@ host_links_close(struct sim *sim, struct host *host, uint8_t closed)
 		return;
 	host->links_closed = closed;
 	local = lanes_of(sim, host);
-	if (host->totem == NULL)
+	if (host->totem == nullptr)
 		return;
 	host->flow.repeat_ns = 0;
 	totem_links_set(host->totem, host_clock(sim, host), &local);
@@ -331,7 +331,7 @@ lanes_run(struct sim *sim)
 
 		if (kind == 0) {
 			pause_run(sim, host);
-		} else if (kind < 5 && check_v14_unsettled(&sim->history, false) == NULL) {
+		} else if (kind < 5 && check_v14_unsettled(&sim->history, false) == nullptr) {
 			sim->links.ambush = kind < 3 ? TOTEM_COMMIT : TOTEM_RECOVERY;
 			totem_gather(host->totem, host_clock(sim, host));
 			host_follow_up(sim, host);

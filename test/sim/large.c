@@ -48,11 +48,10 @@ static struct node {
 } nodes[SIM_HOSTS_MAX];
 
 static enum sim_verdict
-frame_count(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+frame_count(struct sim *, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
 	struct wire_header header;
 
-	(void) sim;
 	if (wire_open(data, len, true, &header) == TOTEM_ACCEPTED)
 		counts.of_type[header.type]++;
 	counts.of_host[from]++;
@@ -68,26 +67,23 @@ nodes_clear(struct sim *sim)
 }
 
 static void
-node_clear(struct sim *sim, struct host *host)
+node_clear(struct sim *, struct host *host)
 {
-	(void) sim;
 	nodes[host->index] = (struct node) { .members = 0 };
 }
 
 static void
-node_deliver(struct sim *sim, struct host *host, const struct totem_output *output)
+node_deliver(struct sim *, struct host *host, const struct totem_output *output)
 {
 	struct buf_reader in = buf_reader(output->data, output->len);
 	const struct totem_ring_id ring = wire_ring_id_get(&in);
 
-	(void) sim;
 	nodes[host->index].states += wire_ring_id_equal(&ring, &nodes[host->index].ring);
 }
 
 static void
-node_configure(struct sim *sim, struct host *host, const struct totem_configuration *config)
+node_configure(struct sim *, struct host *host, const struct totem_configuration *config)
 {
-	(void) sim;
 	nodes[host->index] = (struct node) { .members = config->member_count,
 	    .ring = config->ring };
 }
@@ -96,7 +92,7 @@ static bool
 node_turn(struct sim *sim, struct host *host)
 {
 	struct node *node = &nodes[host->index];
-	uint8_t state[STATE_BYTES] = { 0 };
+	uint8_t state[STATE_BYTES] = {};
 	struct buf_writer out = buf_writer(state, sizeof state);
 
 	if (node->members == 0 || node->is_open || (node->has_sent && node->states < node->members))
@@ -109,7 +105,7 @@ node_turn(struct sim *sim, struct host *host)
 	wire_ring_id_put(&out, &node->ring);
 	return node->has_sent = totem_submit_parts(host->totem, host_clock(sim, host),
 	    TOTEM_QUEUE_SYNC, TOTEM_AGREED, &(struct totem_part) { state, sizeof state }, 1,
-	    NULL) == 0;
+	    nullptr) == 0;
 }
 
 static bool
@@ -118,7 +114,7 @@ is_one_ring(struct sim *sim)
 	size_t running = 0, open = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		running += sim->host[i].totem != NULL;
+		running += sim->host[i].totem != nullptr;
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		open += nodes[i].is_open && nodes[i].members == running;
 	return open == running;
@@ -166,7 +162,7 @@ scene_play(struct sim *sim, const struct scene *scene)
 	result.change = result.total - result.of_type[WIRE_PROBE] - result.of_type[WIRE_PROBE_ACK]
 	    - result.of_type[WIRE_REPORT] - result.of_type[WIRE_BUNDLE];
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && result.of_host[i] > result.busiest)
+		if (sim->host[i].totem != nullptr && result.of_host[i] > result.busiest)
 			result.busiest = result.of_host[i];
 	printf("%" PRIu32 " nodes, %s: %" PRIu64 " ms, busiest %" PRIu64 ", all %" PRIu64 "\n\t",
 	    sim->node_count, scene->name, (sim->now_ns - since_ns) / MS_NS, result.busiest,
@@ -203,7 +199,7 @@ scenes_play(uint32_t node_count, struct counts ret[SCENE_COUNT])
 int
 main(int argc, char **argv)
 {
-	const unsigned long asked = argc > 1 ? strtoul(argv[1], NULL, 10) : 32;
+	const unsigned long asked = argc > 1 ? strtoul(argv[1], nullptr, 10) : 32;
 	struct counts few[SCENE_COUNT], many[SCENE_COUNT];
 	bool missed = false;
 

@@ -7,7 +7,6 @@
  */
 #ifndef SIM_LIE_H
 #define SIM_LIE_H
-#include <stdbool.h>
 #include <stdint.h>
 
 struct lie {			/* the first member of each description of a false report */

@@ -75,15 +75,13 @@ static struct {
 } load;
 
 static void
-on_nothing(struct sim *sim)
+on_nothing(struct sim *)
 {
-	(void) sim;
 }
 
 static void
-on_host(struct sim *sim, struct host *host)
+on_host(struct sim *, struct host *host)
 {
-	(void) sim;
 	load.bytes[host->index] = 0;
 }
 
@@ -113,7 +111,7 @@ submit(struct sim *sim, struct host *host, size_t len)
 	static const uint8_t message[MESSAGE_BYTES];
 
 	return totem_submit_parts(host->totem, host_clock(sim, host), TOTEM_QUEUE_APP, TOTEM_AGREED,
-	    &(struct totem_part) { message, len }, 1, NULL) == 0;
+	    &(struct totem_part) { message, len }, 1, nullptr) == 0;
 }
 
 static bool
@@ -293,7 +291,7 @@ main(int argc, char **argv)
 	if (argc == 1 || strcmp(argv[1], "narrow") == 0)
 		return !narrow_is_reached() || missed ? EXIT_FAILURE : EXIT_SUCCESS;
 	for (int i = 1; i < argc && argc <= 9; i++)
-		*field[i - 1] = (uint32_t) strtoul(argv[i], NULL, 10);
+		*field[i - 1] = (uint32_t) strtoul(argv[i], nullptr, 10);
 	if (s.mbit_s < 10 || s.mbit_s > 100000 || s.nodes < 2 || s.nodes > TOTEM_NODES_MAX
 	    || s.senders < 1 || s.senders > s.nodes || s.loss_permille > 500 || s.distance_ms > 50
 	    || s.port_percent < 10 || s.port_percent > 100) {

@@ -22,8 +22,8 @@ lists_later(struct sim *sim, struct host *host, uint64_t span_ns)
 {
 	heap_push(&sim->heap, (struct happening) {
 		.at_ns = sim->now_ns + span_ns, .kind = HAPPEN_LIST,
-		.host = host == NULL ? NONE : host->index,
-		.generation = host == NULL ? 0 : host->generation,
+		.host = host == nullptr ? NONE : host->index,
+		.generation = host == nullptr ? 0 : host->generation,
 	});
 }
 
@@ -35,8 +35,8 @@ lists_init(struct sim *sim)
 	for (uint32_t i = 0; i < sim->host_count; i++)
 		sim->host[i].list = sim->lists.now;
 	if ((sim->modes & MODE_LISTS) != 0 && !sim->options.calm
-	    && sim->options.plan == NULL && !sim->learn_peers)
-		lists_later(sim, NULL, dice(&sim->lists.chance, SEC_NS, GAP_NS));
+	    && sim->options.plan == nullptr && !sim->learn_peers)
+		lists_later(sim, nullptr, dice(&sim->lists.chance, SEC_NS, GAP_NS));
 }
 
 uint32_t
@@ -73,7 +73,7 @@ lists_take(struct sim *sim, struct host *host, const struct nodebits *list, uint
 	cs_assert(totem_reconfigure(host->totem, host_clock(sim, host), &sim->timing, peers,
 	    count) == 0);
 	if (host->index < sim->node_count && !nodebits_has(list, host->index)
-	    && sim->options.plan == NULL && dice_ppm(&sim->lists.chance, 600000))
+	    && sim->options.plan == nullptr && dice_ppm(&sim->lists.chance, 600000))
 		lists_later(sim, host, dice(&sim->lists.chance, 0, 20 * MS_NS));
 }
 
@@ -98,7 +98,7 @@ lists_act(struct sim *sim, const struct act *act)
 	else
 		nodebits_add(&lists->now, act->host);
 	lists->version++;
-	if (act->value < 2 && sim->options.app == NULL && sender->totem != NULL) {
+	if (act->value < 2 && sim->options.app == nullptr && sender->totem != nullptr) {
 		workload_want(sim, sender, MESSAGE_BYTES, act->value != 0);
 		sender->pending[sender->pending_first + sender->pending_count - 1].list_version =
 		    lists->version;
@@ -110,7 +110,7 @@ lists_act(struct sim *sim, const struct act *act)
 	/* These follow from the act, so that a recorded run has the same. */
 	spread.state = sim->options.seed ^ lists->version;
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			host_later(sim, &sim->host[i], HAPPEN_LIST_TAKE,
 			    dice(&spread, 0, SPREAD_NS), 0);
 }
@@ -142,11 +142,11 @@ lists_happening(struct sim *sim, const struct happening *happening)
 		return;
 	if (happening->host == NONE) {
 		lists_change(sim);
-		lists_later(sim, NULL, dice(&sim->lists.chance, MS_NS, GAP_NS));
+		lists_later(sim, nullptr, dice(&sim->lists.chance, MS_NS, GAP_NS));
 		return;
 	}
 	host = &sim->host[happening->host];
-	if (host->totem != NULL && host->generation == happening->generation && !host->paused
+	if (host->totem != nullptr && host->generation == happening->generation && !host->paused
 	    && !nodebits_has(&host->list, host->index))
 		fault_leave(sim, host);
 }
@@ -166,7 +166,7 @@ lists_heal(struct sim *sim)
 	sim->lists.version++;
 	memset(&sim->lists.now, 0xff, sizeof sim->lists.now);
 	for (uint32_t i = 0; i < sim->node_count; i++) {
-		if (sim->host[i].totem == NULL)
+		if (sim->host[i].totem == nullptr)
 			continue;
 		lists_take_latest(sim, &sim->host[i]);
 		host_follow_up(sim, &sim->host[i]);

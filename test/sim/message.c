@@ -80,13 +80,13 @@ message_find_small(const struct history *h, const struct event *event)
 	const struct period *period = history_period(h, event->proc);
 	const struct ring *ring;
 
-	if (period == NULL)
+	if (period == nullptr)
 		return NONE;
 	ring = &h->ring[period->ring];
 	for (size_t i = period->order_next; i < ring->order_count; i++) {
 		const struct message *m = history_placed(h, period->ring, i, period->term);
 
-		if (m == NULL)
+		if (m == nullptr)
 			continue;
 		if (seq_lt(event->seq, m->seq))
 			return NONE;

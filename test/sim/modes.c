@@ -41,7 +41,7 @@ is_set_to(const char *variable, const char *value)
 {
 	const char *found = getenv(variable);
 
-	return found != NULL && strcmp(found, value) == 0;
+	return found != nullptr && strcmp(found, value) == 0;
 }
 
 static bool
@@ -58,7 +58,7 @@ modes_drawable(const struct sim_options *options)
 {
 	uint32_t set = options->modes;
 
-	if (options->plan != NULL || is_set_to("SIM_MODES", "plain"))
+	if (options->plan != nullptr || is_set_to("SIM_MODES", "plain"))
 		return 0;
 	/* The limits of these runs hold for small rings that can bypass a member. */
 	if (options->nodes > 9 || options->nodes == 1 || options->nodes == 2)
@@ -70,7 +70,7 @@ uint32_t
 modes_choose(const struct sim_options *options)
 {
 	const uint32_t drawable = modes_drawable(options);
-	uint32_t set = options->plan != NULL ? (uint32_t) options->plan->world.modes : 0;
+	uint32_t set = options->plan != nullptr ? (uint32_t) options->plan->world.modes : 0;
 
 	for (uint32_t i = 0; i < MODE_COUNT; i++)
 		set |= (uint32_t) is_set_to(modes[i].variable, modes[i].value) << i;
@@ -78,7 +78,7 @@ modes_choose(const struct sim_options *options)
 		struct prng prng = { options->seed * UINT64_C(0xa0761d6478bd642f)
 		    + modes[i].stream };
 
-		if ((drawable >> i & 1) != 0 && getenv(modes[i].variable) == NULL
+		if ((drawable >> i & 1) != 0 && getenv(modes[i].variable) == nullptr
 		    && prng_below(&prng, 100) < modes[i].percent && are_compatible(set | 1u << i))
 			set |= 1u << i;
 	}

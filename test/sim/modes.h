@@ -5,7 +5,6 @@
  */
 #ifndef SIM_MODES_H
 #define SIM_MODES_H
-#include <stdbool.h>
 #include <stdint.h>
 
 enum sim_mode {

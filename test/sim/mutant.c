@@ -58,7 +58,7 @@ mutation_release(struct sim *sim)
 	if (sim->history.proc[mutation->held.proc].alive)
 		record_plain(sim, &mutation->held);
 	free(mutation->held_data);
-	mutation->held_data = NULL;
+	mutation->held_data = nullptr;
 }
 
 static void
@@ -155,7 +155,7 @@ mutant_old_id(struct sim *sim, const struct event *event)
 
 	if (mutation_due(sim, event, EVENT_REGULAR)) {
 		period = history_period(&sim->history, event->proc);
-		if (period != NULL)
+		if (period != nullptr)
 			lie.ring = sim->history.ring[period->ring].id;
 		else
 			sim->mutation->occasion.taken = false;
@@ -191,7 +191,7 @@ mutant_early(struct sim *sim, const struct event *event)
 	if (event->kind == EVENT_DELIVER && !mutation->occasion.taken
 	    && event->guarantee == TOTEM_AGREED
 	    && sim->history.proc[event->proc].host == mutation->host
-	    && history_period(&sim->history, event->proc) != NULL
+	    && history_period(&sim->history, event->proc) != nullptr
 	    && history_period(&sim->history, event->proc)->move == NONE)
 		mutation_hold(sim, event);
 	else
@@ -368,11 +368,11 @@ mutation_init(struct sim *sim)
 void
 mutation_done(struct sim *sim)
 {
-	if (sim->mutation == NULL)
+	if (sim->mutation == nullptr)
 		return;
 	free(sim->mutation->held_data);
 	free(sim->mutation);
-	sim->mutation = NULL;
+	sim->mutation = nullptr;
 }
 
 void

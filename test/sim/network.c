@@ -22,7 +22,7 @@ frame_new(const uint8_t *data, size_t len)
 {
 	struct frame *frame = malloc(sizeof *frame + len);
 
-	if (frame == NULL)
+	if (frame == nullptr)
 		abort();
 	frame->users = 1;
 	frame->len = (uint32_t) len;
@@ -34,7 +34,7 @@ frame_new(const uint8_t *data, size_t len)
 void
 frame_put(struct frame *frame)
 {
-	if (frame != NULL && --frame->users == 0)
+	if (frame != nullptr && --frame->users == 0)
 		free(frame);
 }
 
@@ -61,7 +61,7 @@ network_find(struct sim *sim, uint32_t node_id)
 		else
 			high = middle;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Whether the frame is of a type that is sent rarely. */
@@ -244,7 +244,7 @@ network_send(struct sim *sim, struct host *from, struct host *to, struct frame *
 		network_lose(sim, from->index, to->index, frame);
 		return;
 	}
-	if (sim->filter != NULL)
+	if (sim->filter != nullptr)
 		verdict = sim->filter(sim, from->index, to->index, frame->data, frame->len);
 	if (verdict == FRAME_DROP)
 		return;
@@ -334,11 +334,11 @@ network_arrive(struct sim *sim, const struct happening *happening)
 {
 	struct host *host = &sim->host[happening->host];
 
-	if (sim->host[happening->other].totem == NULL)
+	if (sim->host[happening->other].totem == nullptr)
 		sim->ghost_ns = sim->now_ns;
 	if (sim->network.port_bytes != 0 && (happening->value & PORT_PASSED) == 0)
 		network_port(sim, host, happening);
-	else if (host->up && host->totem != NULL)
+	else if (host->up && host->totem != nullptr)
 		network_queue(sim, host, happening->other, happening->frame);
 	else if (host->up)
 		network_refuse(sim, host, &sim->host[happening->other],
@@ -404,12 +404,12 @@ network_stragglers(struct sim *sim, struct host *to)
 	for (size_t i = 0; i < SIM_LOST_MAX; i++) {
 		struct recorded *slot = &sim->lost[i];
 
-		if (slot->frame == NULL || slot->to != to->index
+		if (slot->frame == nullptr || slot->to != to->index
 		    || slot->at_ns + 3 * SEC_NS < sim->now_ns)
 			continue;
 		network_schedule(sim, slot->from, slot->to, slot->frame, sim->now_ns + US_NS, 0);
 		frame_put(slot->frame);
-		slot->frame = NULL;
+		slot->frame = nullptr;
 		sim->result.count[COUNT_STRAGGLERS]++;
 	}
 }

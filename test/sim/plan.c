@@ -88,7 +88,7 @@ setup_of_environment(void)
 	for (size_t i = 0; i < SETUP_COUNT; i++) {
 		const char *value = getenv(setups[i].variable);
 
-		if (value != NULL && strcmp(value, setups[i].value) == 0)
+		if (value != nullptr && strcmp(value, setups[i].value) == 0)
 			setup |= 1u << i;
 	}
 	return setup;
@@ -238,7 +238,7 @@ read_number(const char *word, uint64_t low, uint64_t high, uint64_t *ret_value)
 	errno = 0;
 	*ret_value = strtoull(word, &end, 0);
 	if (*end == '\0' && *word != '-' && errno == 0 && *ret_value >= low && *ret_value <= high)
-		return NULL;
+		return nullptr;
 	(void) snprintf(text, sizeof text, "a number from %" PRIu64 " to %" PRIu64 " is needed",
 	    low, high);
 	return text;
@@ -257,13 +257,13 @@ read_mode(struct plan *plan, const char *name)
 			    && strcmp(setups[k].variable, setups[i].variable) == 0)
 				return "this variable already has a value";
 		plan->world.setup |= 1u << i;
-		return NULL;
+		return nullptr;
 	}
 	for (uint32_t i = 0; i < MODE_COUNT; i++) {
 		if (strcmp(name, mode_name(i)) != 0 || (MODES_OWN_RUN >> i & 1) != 0)
 			continue;
 		plan->world.modes |= 1u << i;
-		return NULL;
+		return nullptr;
 	}
 	return "no scenario can have this mode";
 }
@@ -303,7 +303,7 @@ read_host_key(struct plan_host *host, const char *name, const char *value)
 	if (strcmp(name, "wall_ns") != 0)
 		return "a host has no such setting";
 	host->wall_ns = (uint64_t) strtoll(value, &end, 10);
-	return *end == '\0' ? NULL : "wall_ns needs a number";
+	return *end == '\0' ? nullptr : "wall_ns needs a number";
 }
 
 /* host NUMBER [NAME VALUE]... */
@@ -316,7 +316,7 @@ read_host(struct plan *plan, char **words, size_t count)
 	if (count % 2 != 0)
 		return "a value is missing";
 	problem = read_number(words[1], 1, plan->world.nodes + 2, &number);
-	for (size_t i = 2; i < count && problem == NULL; i += 2)
+	for (size_t i = 2; i < count && problem == nullptr; i += 2)
 		problem = read_host_key(&plan->host[number - 1], words[i], words[i + 1]);
 	return problem;
 }
@@ -347,14 +347,14 @@ act_problem(const struct plan *plan, const struct act *act)
 		return "a file must list a host";
 	if (ppm < -SLEW_PPM_MAX || ppm > SLEW_PPM_MAX)
 		return "a clock is slewed by at most 500 ppm";
-	return NULL;
+	return nullptr;
 }
 
 /* TIME [when HOST STATE DELAY] ACT... */
 static const char *
 read_act(struct plan *plan, char **words, size_t count)
 {
-	struct act act = { 0 };
+	struct act act = {};
 	size_t at = 1;
 
 	if (!util_milliseconds(words[0], &act.at_ns))
@@ -362,7 +362,7 @@ read_act(struct plan *plan, char **words, size_t count)
 	if (plan->count > 0 && act.at_ns < plan->act[plan->count - 1].at_ns)
 		return "the time is before that of the last act";
 	if (count > 4 && strcmp(words[1], "when") == 0) {
-		act.when_host = (uint32_t) strtoul(words[2], NULL, 10) - 1;
+		act.when_host = (uint32_t) strtoul(words[2], nullptr, 10) - 1;
 		for (uint32_t s = 0; s < TOTEM_STATE_COUNT; s++)
 			if (strcmp(words[3], totem_state_name(s)) == 0)
 				act.when_state = s;
@@ -383,14 +383,14 @@ read_reaches(struct plan *plan, const char *text)
 	size_t len;
 
 	text += strspn(text, " \t");
-	for (len = strlen(text); len > 0 && strchr(" \t", text[len - 1]) != NULL;)
+	for (len = strlen(text); len > 0 && strchr(" \t", text[len - 1]) != nullptr;)
 		len--;
 	if (len == 0 || len >= PLAN_TEXT_BYTES)
 		return "\"reaches\" needs a text of 1 to 127 bytes";
 	if (plan->reaches_count == PLAN_REACHES_MAX)
 		return "at most 8 lines may begin with \"reaches\"";
 	memcpy(plan->reaches[plan->reaches_count++], text, len);
-	return NULL;
+	return nullptr;
 }
 
 static const char *
@@ -402,7 +402,7 @@ read_nodes(struct plan *plan, char **words, size_t count)
 	if (count != 2 || strcmp(words[0], "nodes") != 0)
 		return "the first line must be \"nodes N\"";
 	problem = read_number(words[1], 1, TOTEM_NODES_MAX, &nodes);
-	if (problem == NULL)
+	if (problem == nullptr)
 		plan_init(plan, (uint32_t) nodes);
 	return problem;
 }
@@ -410,21 +410,21 @@ read_nodes(struct plan *plan, char **words, size_t count)
 static const char *
 read_line(struct plan *plan, char *line)
 {
-	char *words[WORDS_MAX], *state = NULL;
+	char *words[WORDS_MAX], *state = nullptr;
 	size_t count = 0;
 
 	line[strcspn(line, "#\n")] = '\0';
-	if (plan->host != NULL && strncmp(line, "reaches ", strlen("reaches ")) == 0)
+	if (plan->host != nullptr && strncmp(line, "reaches ", strlen("reaches ")) == 0)
 		return read_reaches(plan, line + strlen("reaches "));
-	for (char *word = strtok_r(line, " \t", &state); word != NULL;
-	    word = strtok_r(NULL, " \t", &state)) {
+	for (char *word = strtok_r(line, " \t", &state); word != nullptr;
+	    word = strtok_r(nullptr, " \t", &state)) {
 		if (count == WORDS_MAX)
 			return "the line has too many words";
 		words[count++] = word;
 	}
 	if (count == 0)
-		return NULL;
-	if (plan->host == NULL)
+		return nullptr;
+	if (plan->host == nullptr)
 		return read_nodes(plan, words, count);
 	if (strcmp(words[0], "host") == 0)
 		return read_host(plan, words, count);
@@ -457,7 +457,7 @@ list_problem(const struct plan *plan)
 		if (act->kind == ACT_DAY_DELETE || act->kind == ACT_DAY_ADD)
 			deleted = act->kind == ACT_DAY_DELETE ? act->host : NONE;
 	}
-	return NULL;
+	return nullptr;
 }
 
 const char *
@@ -493,20 +493,20 @@ plan_read(struct plan *plan, FILE *in, const char *name)
 	unsigned number = 0;
 
 	memset(plan, 0, sizeof *plan);
-	while (fgets(line, sizeof line, in) != NULL) {
+	while (fgets(line, sizeof line, in) != nullptr) {
 		number++;
 		line[strcspn(line, "\r\n")] = '\0';
 		memcpy(copy, line, sizeof copy);
 		problem = strlen(copy) == sizeof copy - 1 ? "the line is too long"
 		    : read_line(plan, line);
-		if (problem == NULL)
+		if (problem == nullptr)
 			continue;
 		(void) fprintf(stderr, "%s:%u: %s: %s\n", name, number, problem, copy);
 		plan_done(plan);
 		return -EINVAL;
 	}
-	problem = plan->host == NULL ? "the line \"nodes N\" is missing" : plan_problem(plan);
-	if (problem == NULL)
+	problem = plan->host == nullptr ? "the line \"nodes N\" is missing" : plan_problem(plan);
+	if (problem == nullptr)
 		return 0;
 	(void) fprintf(stderr, "%s: %s\n", name, problem);
 	plan_done(plan);
@@ -522,7 +522,7 @@ plan_of_seed(struct plan *plan, const struct sim *sim)
 	w->seed = sim->options.seed;
 	w->modes = sim->modes;
 	w->setup = setup_of_environment();
-	if (sim->options.app == NULL)
+	if (sim->options.app == nullptr)
 		w->setup &= SETUP_BYPASS | SETUP_NO_BYPASS;
 	if (!plan_is_of_quorum(plan))
 		w->setup &= ~(uint64_t) SETUP_WITNESS;

@@ -50,7 +50,7 @@ play_of_process(const struct sim *sim, uint32_t host, uint32_t process, size_t *
 		if (plan->act[*at].host == host && plan->act[*at].process == process
 		    && act_is_of_process(&plan->act[*at]))
 			return &plan->act[*at];
-	return NULL;
+	return nullptr;
 }
 
 /* The time of an act has come: it is done, or waits from now on for a state. */
@@ -70,7 +70,7 @@ play_state_entered(struct sim *sim, uint32_t host, uint32_t state)
 {
 	const struct plan *plan = sim->options.plan;
 
-	for (size_t i = 0; plan != NULL && sim->play_armed != NULL && i < plan->count; i++) {
+	for (size_t i = 0; plan != nullptr && sim->play_armed != nullptr && i < plan->count; i++) {
 		if (sim->play_armed[i] != 1 || plan->act[i].when_host != host
 		    || plan->act[i].when_state != state)
 			continue;

@@ -67,7 +67,7 @@ static void
 nodes_draw(struct vq_keys *file, uint32_t ids)
 {
 	const bool has_votes = below(5) == 0;
-	uint32_t list[IDS_MAX] = { 0 };
+	uint32_t list[IDS_MAX] = {};
 
 	memset(file->node, 0, sizeof file->node);
 	file->node_count = 0;
@@ -190,7 +190,7 @@ has_hidden_disk(const struct vq *vq, uint32_t id)
 	const bool is_member = node_of(id)->up;
 	const struct vq_node *known = vq_node_find(node_of(vq->own_id)->instance, id);
 	const bool remembers = is_member ? engine_of(id)->remembers
-	    : known != NULL && known->has_stored;
+	    : known != nullptr && known->has_stored;
 
 	if (is_member && remembers && vq_is_storable(&vq->ring.record.current))
 		return false;
@@ -322,7 +322,7 @@ start_ask(void)
 
 	step_write(&step, /* has_file= */ true, &text);
 	TRACE("no node is asked:%s\n", text.str);
-	answer = vq_predict(NULL, text.str);
+	answer = vq_predict(nullptr, text.str);
 	step_perform(&step);
 	answer_compare(&answer, one_of(step.ids), HIDDEN_NOTHING);
 }
@@ -410,11 +410,11 @@ int
 main(int argc, char **argv)
 {
 	static const char *const hiddens[] = { "all is known", "another disk", "other settings" };
-	const unsigned long first = argc == 3 ? strtoul(argv[1], NULL, 10) : 1;
-	const unsigned long count = argc == 3 ? strtoul(argv[2], NULL, 10) : SAMPLE;
+	const unsigned long first = argc == 3 ? strtoul(argv[1], nullptr, 10) : 1;
+	const unsigned long count = argc == 3 ? strtoul(argv[2], nullptr, 10) : SAMPLE;
 	bool is_complete = true;
 
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	for (seed = first; seed - first < count; seed++)
 		history_play(count == 1);
 	for (size_t i = 0; i < 4; i++) {

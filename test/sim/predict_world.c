@@ -37,7 +37,7 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 static int
 host_blocks(struct cs_host *host, const struct cs_blocks *request)
 {
-	return world.helps || request == NULL ? witness_blocks(host, request) : -EIO;
+	return world.helps || request == nullptr ? witness_blocks(host, request) : -EIO;
 }
 
 struct cs_host *
@@ -46,8 +46,8 @@ node_of(uint32_t id)
 	static struct cs_host_ops ops;
 	struct cs_host *node = cluster_node(&world.cluster, id, true);
 
-	cs_assert(node != NULL);
-	if (plain_ops == NULL) {
+	cs_assert(node != nullptr);
+	if (plain_ops == nullptr) {
 		plain_ops = node->head.ops;
 		ops = *plain_ops;
 		ops.reply = host_reply;
@@ -113,9 +113,10 @@ key_add(bool is_set, const char *name, uint32_t number, const char *text)
 	if (!is_set)
 		return;
 	(void) snprintf(world.name[at], sizeof world.name[at], "%s", name);
-	(void) snprintf(world.text[at], sizeof world.text[at], "%.31s", text != NULL ? text : "");
+	(void) snprintf(world.text[at], sizeof world.text[at], "%.31s",
+	    text != nullptr ? text : "");
 	world.key[world.cluster.key_count++] = (struct key) { .name = world.name[at],
-	    .type = text != NULL ? CS_VALUE_STRING : CS_VALUE_UINT32, .number = number,
+	    .type = text != nullptr ? CS_VALUE_STRING : CS_VALUE_UINT32, .number = number,
 	    .text = world.text[at] };
 }
 
@@ -128,16 +129,16 @@ file_show(const struct vq_keys *file)
 	world.cluster.key_count = 0;
 	key_add(true, "quorum.provider", 0, "corosync_votequorum");
 	for (size_t i = 0; i < VQ_KEY_COUNT; i++)
-		key_add(file->number[i].is_set, vq_key_names[i], file->number[i].value, NULL);
+		key_add(file->number[i].is_set, vq_key_names[i], file->number[i].value, nullptr);
 	key_add(file->tie_nodes[0] != '\0', VQ_KEY_TIE_NODES, 0, file->tie_nodes);
 	key_add(file->has_device, VQ_KEY_DEVICE_MODEL, 0, "net");
 	key_add(file->has_witness, VQ_KEY_WITNESS, 0, "/witness");
 	key_add(file->has_witness, VQ_KEY_WITNESS_ID, 0, file->witness_id);
 	for (uint32_t i = 0; i < file->node_count; i++) {
 		(void) snprintf(name, sizeof name, "nodelist.node.%u.nodeid", i);
-		key_add(true, name, file->node[i].node_id, NULL);
+		key_add(true, name, file->node[i].node_id, nullptr);
 		(void) snprintf(name, sizeof name, "nodelist.node.%u.quorum_votes", i);
-		key_add(file->node[i].votes.is_set, name, file->node[i].votes.value, NULL);
+		key_add(file->node[i].votes.is_set, name, file->node[i].votes.value, nullptr);
 	}
 }
 
@@ -154,7 +155,7 @@ witness_provide(const struct vq_keys *file)
 	world.witness_id = settings.witness.id;
 	witness_head_encode(&settings.witness, world.cluster.witness[0]);
 	for (uint32_t block = 1; block < WITNESS_BLOCKS(settings.witness.count); block++)
-		witness_entry_encode(world.witness_id, block, &(struct witness_entry) { 0 },
+		witness_entry_encode(world.witness_id, block, &(struct witness_entry) {},
 		    world.cluster.witness[block]);
 }
 
@@ -221,7 +222,7 @@ void
 world_request(uint32_t id, uint32_t function, const void *data, size_t len)
 {
 	void *instance = node_of(id)->instance;
-	struct cs_conn conn = { NULL };
+	struct cs_conn conn = { nullptr };
 	const int r = engine->conn_open(instance, &conn);
 
 	cs_assert(r == 0);

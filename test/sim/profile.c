@@ -117,7 +117,7 @@ profile_choose(struct sim *sim)
 	struct prng *prng = &sim->chance;
 	uint64_t span_ns = sim->options.seconds * SEC_NS;
 
-	if (sim->options.plan != NULL) {
+	if (sim->options.plan != nullptr) {
 		plan_to_world(sim->options.plan, sim);
 		return;
 	}

@@ -69,8 +69,8 @@ static uint32_t
 network_hits(const struct sim *sim)
 {
 	const struct network *n = &sim->network, *usual = &sim->usual;
-	const bool has_double = sim->host[sim->node_count].totem != NULL;
-	uint32_t hits = hit_if(sim->filter != NULL || n->forge != 0 || has_double, HIT_ANY)
+	const bool has_double = sim->host[sim->node_count].totem != nullptr;
+	uint32_t hits = hit_if(sim->filter != nullptr || n->forge != 0 || has_double, HIT_ANY)
 	    | hit_if(n->loss > usual->loss || n->corrupt > usual->corrupt, HIT_LOSS)
 	    | hit_if(n->delay_ns > usual->delay_ns, HIT_SLOW);
 
@@ -115,7 +115,7 @@ host_hits(struct sim *sim, const struct host *host)
 static uint32_t
 replay_hits(const struct sim *sim, const struct host *host, struct quarantines *q)
 {
-	bool is_silent = host->totem == NULL || host->paused || host->deaf || host->mute;
+	bool is_silent = host->totem == nullptr || host->paused || host->deaf || host->mute;
 
 	if (q->replayed != sim->result.count[COUNT_REPLAYED])
 		q->replay_until_ns = sim->now_ns + REPLAY_NS;
@@ -130,7 +130,7 @@ quarantine_look(struct sim *sim)
 {
 	const uint32_t common = network_hits(sim);
 
-	if (sim->quarantines == NULL)
+	if (sim->quarantines == nullptr)
 		sim->quarantines = util_alloc(sim->node_count * sizeof *sim->quarantines);
 	sim->look_ns = sim->now_ns + LOOK_NS;
 	for (uint32_t i = 0; i < sim->node_count; i++) {
@@ -181,7 +181,7 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 	if (notice == TOTEM_NOTICE_NOT_RECEIVED || notice == TOTEM_NOTICE_NOT_SENT)
 		return (struct causes) { "missing frames", .at_other = frames };
 	if (notice != TOTEM_NOTICE_UNANSWERED)
-		return (struct causes) { .name = NULL };
+		return (struct causes) { .name = nullptr };
 	return (struct causes) { "unanswered commit", .at_other = commits | HIT_DISK,
 	    .at_keeper = commits };
 }
@@ -231,7 +231,7 @@ quarantine_check(struct sim *sim, const struct host *keeper, const struct host *
 	}
 	CHECKED("V14 a quarantine has a cause, and its length");
 	/* A crash can be the relapse in a stall, and the next daemon has a clean record. */
-	if (hits == 0 && output->notice == TOTEM_NOTICE_HELD_UP && other->totem == NULL
+	if (hits == 0 && output->notice == TOTEM_NOTICE_HELD_UP && other->totem == nullptr
 	    && EXCUSED("V14 a dead node has held up the ring"))
 		return;
 	if (hits == 0)
@@ -258,14 +258,14 @@ quarantine_notice(struct sim *sim, struct host *host, const struct totem_output 
 	if (output->notice == TOTEM_NOTICE_PROBATION)
 		probation_note(sim, host, output);
 	/* Without a length, the node only logs the verdict of another one. */
-	if (causes_of(sim, output->notice).name == NULL || output->value == 0)
+	if (causes_of(sim, output->notice).name == nullptr || output->value == 0)
 		return;
 	host->apart_until_ns = MAX(host->apart_until_ns, sim->now_ns + output->value);
 	if (output->value > FIRST_NS)
 		host->backoff_until_ns = sim->now_ns + output->value;
 	other = network_find(sim, output->node);
 	/* The caller of a calm run brings its own faults and checks. */
-	if (sim->options.calm || other == NULL || host->index >= sim->node_count)
+	if (sim->options.calm || other == nullptr || host->index >= sim->node_count)
 		return;
 	record_note(sim, "%u keeps %u out for %" PRIu64 " ms", host->node_id, output->node,
 	    output->value / MS_NS);

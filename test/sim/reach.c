@@ -16,15 +16,14 @@ static struct {
 } reach;
 
 static ssize_t
-reach_line(void *cookie, const char *line, size_t len)
+reach_line(void *, const char *line, size_t len)
 {
-	(void) cookie;
 	for (size_t i = 0; i < reach.plan->reaches_count; i++) {
 		const char *text = reach.plan->reaches[i];
 
-		reach.is_seen[i] |= memmem(line, len, text, strlen(text)) != NULL;
+		reach.is_seen[i] |= memmem(line, len, text, strlen(text)) != nullptr;
 	}
-	if (reach.copy != NULL)
+	if (reach.copy != nullptr)
 		(void) fwrite(line, 1, len, reach.copy);
 	return (ssize_t) len;
 }
@@ -33,9 +32,9 @@ FILE *
 reach_begin(const struct plan *plan, FILE *copy)
 {
 	static char buffer[BUFSIZ];
-	FILE *story = fopencookie(NULL, "w", (cookie_io_functions_t) { .write = reach_line });
+	FILE *story = fopencookie(nullptr, "w", (cookie_io_functions_t) { .write = reach_line });
 
-	if (story == NULL || setvbuf(story, buffer, _IOLBF, sizeof buffer) != 0)
+	if (story == nullptr || setvbuf(story, buffer, _IOLBF, sizeof buffer) != 0)
 		abort();
 	memset(&reach, 0, sizeof reach);
 	reach.plan = plan;
@@ -50,5 +49,5 @@ reach_end(FILE *story)
 	for (size_t i = 0; i < reach.plan->reaches_count; i++)
 		if (!reach.is_seen[i] && !tally_run_has(reach.plan->reaches[i]))
 			return reach.plan->reaches[i];
-	return NULL;
+	return nullptr;
 }

@@ -18,14 +18,14 @@ record_count(struct sim *sim, const struct event *event)
 	if (event->kind == EVENT_TRANSITIONAL) {
 		period = history_period(&sim->history, event->proc);
 		count[COUNT_TRANSITIONAL]++;
-		if (period != NULL
+		if (period != nullptr
 		    && event->member_count < sim->history.ring[period->ring].member_count)
 			count[COUNT_SHRUNK]++;
 	}
 	if (event->kind == EVENT_REGULAR) {
 		period = history_period(&sim->history, event->proc);
 		count[COUNT_REGULAR]++;
-		if (period != NULL && (period->skipped
+		if (period != nullptr && (period->skipped
 		    || history_next(&sim->history, period)
 		    != sim->history.ring[period->ring].order_count))
 			count[COUNT_GAPS]++;
@@ -39,9 +39,9 @@ record_plain(struct sim *sim, const struct event *event)
 		return;
 	record_count(sim, event);
 	check_event(&sim->check, event);
-	if (sim->options.story != NULL)
+	if (sim->options.story != nullptr)
 		story_event(sim, event);
-	if (sim->tale != NULL)
+	if (sim->tale != nullptr)
 		tale_event(sim, event);
 	if (sim->check.failed != 0) {
 		sim->check.failed_at_ns = sim->now_ns;
@@ -53,7 +53,7 @@ record_plain(struct sim *sim, const struct event *event)
 void
 record_event(struct sim *sim, const struct event *event)
 {
-	if (sim->mutation != NULL)
+	if (sim->mutation != nullptr)
 		mutation_event(sim, event);
 	else
 		record_plain(sim, event);
@@ -67,7 +67,7 @@ record_note(struct sim *sim, const char *format, ...)
 	};
 	va_list arguments;
 
-	if (sim->options.story == NULL)
+	if (sim->options.story == nullptr)
 		return;
 	va_start(arguments, format);
 	(void) vsnprintf(event.text, sizeof event.text, format, arguments);

@@ -149,9 +149,9 @@ seed_holds(uint64_t seed, uint32_t nodes)
 int
 main(int argc, char **argv)
 {
-	const uint64_t first = argc > 2 ? strtoull(argv[1], NULL, 10) : 1;
-	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : 4;
-	const unsigned long nodes = argc > 3 ? strtoul(argv[3], NULL, 10) : 64;
+	const uint64_t first = argc > 2 ? strtoull(argv[1], nullptr, 10) : 1;
+	const uint64_t count = argc > 2 ? strtoull(argv[2], nullptr, 10) : 4;
+	const unsigned long nodes = argc > 3 ? strtoul(argv[3], nullptr, 10) : 64;
 	bool holds = true;
 
 	if (argc == 2 || argc > 4 || count == 0 || nodes < 16 || nodes > TOTEM_NODES_MAX) {

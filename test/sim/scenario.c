@@ -32,7 +32,7 @@ all_is_well(struct sim *sim)
 	uint64_t change_ns;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			workload_want(sim, &sim->host[i], 3000, true);
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		host_flush(sim, &sim->host[i]);
@@ -59,7 +59,7 @@ void
 load_all(struct sim *sim, uint32_t count, uint32_t len)
 {
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			load(sim, i, count, len);
 }
 
@@ -72,7 +72,7 @@ in_one_ring(const struct sim *sim, uint32_t first, uint32_t count)
 		const struct proc *proc = &sim->history.proc[sim->host[i].proc];
 		const struct period *period = history_period(&sim->history, sim->host[i].proc);
 
-		if (proc->state != TOTEM_OPERATIONAL || one == NULL || period == NULL
+		if (proc->state != TOTEM_OPERATIONAL || one == nullptr || period == nullptr
 		    || period->ring != one->ring)
 			return false;
 	}
@@ -85,7 +85,7 @@ repair_ns(struct sim *sim, uint64_t limit_ns)
 	uint64_t from_ns = sim->now_ns, before_ns = sim->last_change_ns;
 
 	while (sim->now_ns < from_ns + limit_ns && (sim->last_change_ns == before_ns
-	    || check_v14_unsettled(&sim->history, false) != NULL))
+	    || check_v14_unsettled(&sim->history, false) != nullptr))
 		sim_run_for(sim, MS_NS);
 	return sim->now_ns - from_ns;
 }
@@ -153,11 +153,8 @@ START_TEST(restart_in_recovery)
 END_TEST
 
 static enum sim_verdict
-commit_twice(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+commit_twice(struct sim *, uint32_t, uint32_t, const uint8_t *data, size_t len)
 {
-	(void) sim;
-	(void) from;
-	(void) to;
 	return len > FRAME_TYPE_AT && data[FRAME_TYPE_AT] >= WIRE_COMMIT_ASK
 	    && data[FRAME_TYPE_AT] <= WIRE_INFO_ACK ? FRAME_TWICE : FRAME_PASS;
 }
@@ -182,10 +179,8 @@ END_TEST
 static uint8_t type_lost;
 
 static enum sim_verdict
-first_lost(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+first_lost(struct sim *sim, uint32_t, uint32_t, const uint8_t *data, size_t len)
 {
-	(void) from;
-	(void) to;
 	if (len <= FRAME_TYPE_AT || data[FRAME_TYPE_AT] != type_lost)
 		return FRAME_PASS;
 	/* One frame of three must get through, or the nodes could not communicate at all. */
@@ -204,7 +199,7 @@ START_TEST(frames_of_a_type_lost)
 	sim_run_for(sim, 3 * SEC_NS);
 	host_start(sim, &sim->host[1], HOST_INTACT);
 	sim_run_for(sim, 3 * SEC_NS);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	all_is_well(sim);
 }
 END_TEST
@@ -246,10 +241,8 @@ END_TEST
 static uint32_t deaf_to_data;	/* host index */
 
 static enum sim_verdict
-last_lost(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+last_lost(struct sim *, uint32_t, uint32_t to, const uint8_t *data, size_t len)
 {
-	(void) sim;
-	(void) from;
 	return to == deaf_to_data && len > FRAME_TYPE_AT && data[FRAME_TYPE_AT] == WIRE_DATA ?
 	    FRAME_DROP : FRAME_PASS;
 }
@@ -263,7 +256,7 @@ START_TEST(last_message_lost)
 	sim->filter = last_lost;
 	load(sim, 0, 1, 100);
 	sim_run_for(sim, 20 * MS_NS);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	ck_assert(sim_run_until(sim, sim_settled, 500 * MS_NS));
 	all_is_well(sim);
 }
@@ -280,7 +273,7 @@ START_TEST(fails_to_receive)
 	load(sim, 0, 10, 1000);
 	sim_run_for(sim, 6 * SEC_NS);
 	ck_assert_uint_eq(other->own_delivered, other->submit_count);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	sim_run_for(sim, 10 * SEC_NS);
 	all_is_well(sim);
 }
@@ -304,16 +297,15 @@ START_TEST(much_to_recover)
 	load(sim, 0, 40, 200000);
 	load(sim, 1, 40, 200000);
 	sim_run_for(sim, 300 * MS_NS);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	host_kill(sim, &sim->host[_i / 3]);
 	all_is_well(sim);
 }
 END_TEST
 
 static enum sim_verdict
-holes(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+holes(struct sim *sim, uint32_t from, uint32_t, const uint8_t *data, size_t len)
 {
-	(void) to;
 	return from == 0 && len > FRAME_TYPE_AT && data[FRAME_TYPE_AT] == WIRE_DATA
 	    && prng_below(&sim->prng, 2) == 0 ? FRAME_DROP : FRAME_PASS;
 }
@@ -328,7 +320,7 @@ START_TEST(holes_in_recovery)
 	load(sim, 1, 10, 1500);
 	sim_run_for(sim, (uint64_t) (1 + _i) * 700 * US_NS);
 	host_kill(sim, &sim->host[0]);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	all_is_well(sim);
 }
 END_TEST
@@ -337,9 +329,8 @@ static struct frame *kept[16];
 static size_t kept_count;
 
 static enum sim_verdict
-keep_data(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+keep_data(struct sim *, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
-	(void) sim;
 	if (from != 0 || len <= FRAME_TYPE_AT || data[FRAME_TYPE_AT] != WIRE_DATA)
 		return FRAME_PASS;
 	if (to == 1 && kept_count < sizeof kept / sizeof *kept)
@@ -364,7 +355,7 @@ START_TEST(late_frames)
 	while (sim->history.proc[sim->host[0].proc].originated[TOTEM_QUEUE_APP] < 4)
 		ck_assert(sim_step(sim));
 	host_kill(sim, &sim->host[0]);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	ck_assert_uint_gt(kept_count, 0);
 	while (!changing || last->state != moments[_i % 4]) {
 		ck_assert(sim_step(sim));
@@ -380,9 +371,8 @@ START_TEST(late_frames)
 END_TEST
 
 static enum sim_verdict
-keep_answers(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+keep_answers(struct sim *, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
-	(void) sim;
 	if (from == 2 && to == 0 && data[FRAME_TYPE_AT] == WIRE_PROBE_ACK && kept_count < 2)
 		kept[kept_count++] = frame_new(data, len);
 	return FRAME_PASS;
@@ -397,7 +387,7 @@ START_TEST(late_answers)
 	kept_count = 0;
 	sim->filter = keep_answers;
 	sim_run_for(sim, 3 * SEC_NS);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	ck_assert_uint_eq(kept_count, 2);
 	for (int life = 0; life <= _i; life++) {
 		host_kill(sim, &sim->host[2]);
@@ -431,7 +421,7 @@ START_TEST(obligations_are_kept)
 		load(sim, i, 6, 300);
 	sim_run_for(sim, (uint64_t) (_i / 4) * 200 * US_NS);
 	host_kill(sim, &sim->host[0]);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	before_ns = sim->last_change_ns;
 	end_ns = sim->now_ns + 3 * SEC_NS;
 	while (sim->last_change_ns == before_ns && sim->now_ns < end_ns)
@@ -496,7 +486,7 @@ START_TEST(partial_connectivity)
 	sim_run_for(sim, 30 * SEC_NS);
 	ck_assert_msg(sim->last_change_ns == change_ns, "it still changes: %" PRIu64 " ms ago",
 	    (sim->now_ns - sim->last_change_ns) / MS_NS);
-	ck_assert_msg(check_v14_unsettled(&sim->history, true) == NULL, "%s",
+	ck_assert_msg(check_v14_unsettled(&sim->history, true) == nullptr, "%s",
 	    check_v14_unsettled(&sim->history, true));
 	mend(sim);
 	sim_run_for(sim, SEC_NS);
@@ -516,7 +506,7 @@ START_TEST(mute_node)
 	else
 		sim->host[2].deaf = true;
 	sim_run_for(sim, 5 * SEC_NS);
-	ck_assert_msg(check_v14_unsettled(&sim->history, true) == NULL, "%s",
+	ck_assert_msg(check_v14_unsettled(&sim->history, true) == nullptr, "%s",
 	    check_v14_unsettled(&sim->history, true));
 	load(sim, 1, 5, 1000);
 	sim_run_for(sim, SEC_NS);

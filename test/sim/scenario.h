@@ -21,7 +21,7 @@ scenario_is_wanted(const char *name)
 {
 	const char *wanted = getenv("SIM_SCENARIO");
 
-	return wanted == NULL || strcmp(wanted, name) == 0;
+	return wanted == nullptr || strcmp(wanted, name) == 0;
 }
 
 #undef tcase_add_test

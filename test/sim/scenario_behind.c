@@ -67,7 +67,7 @@ START_TEST(lossy_member_without_large_frames)
 		ck_assert(sim_step(sim) && sim->now_ns < 12 * SEC_NS);
 	ck_assert(in_one_ring(sim, 0, _i < 2 ? 3 : 4));
 	sim->host[3].bytes_max = 0;
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	sim_run_for(sim, sim_apart_ns(sim));
 	all_is_well(sim);
 }
@@ -140,7 +140,7 @@ START_TEST(braked_token_keeps_the_aru_down)
 	sim_run_for(sim, 100 * MS_NS);
 	ck_assert_msg(sim->check.failed == 0, "%s", sim->check.what);
 	ck_assert_uint_lt(sender->own_delivered, sender->submit_count);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	host_brake(sim, &sim->host[2], false);
 	all_is_well(sim);
 }
@@ -150,14 +150,13 @@ static uint8_t leap[WIRE_CONTROL_BYTES_MAX];
 static size_t leap_len;
 
 static enum sim_verdict
-token_leap(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+token_leap(struct sim *sim, uint32_t, uint32_t to, const uint8_t *data, size_t len)
 {
 	struct buf_writer out = buf_writer(leap + TOTEM_HEADER_BYTES,
 	    sizeof leap - TOTEM_HEADER_BYTES);
 	struct wire_header header;
 	struct wire_token token;
 
-	(void) from;
 	if (to != 0 || data[FRAME_TYPE_AT] != WIRE_TOKEN)
 		return FRAME_PASS;
 	ck_assert(wire_open(data, len, false, &header) == TOTEM_ACCEPTED
@@ -166,7 +165,7 @@ token_leap(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, siz
 	wire_token_put(&out, &token);
 	wire_seal(leap, len, &header);
 	leap_len = len;
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	return FRAME_DROP;
 }
 
@@ -175,10 +174,10 @@ START_TEST(token_beyond_any_backlog_is_refused)
 {
 	struct sim *sim = started(3, true);
 
-	for (sim->filter = token_leap; sim->filter != NULL;)
+	for (sim->filter = token_leap; sim->filter != nullptr;)
 		ck_assert(sim_step(sim) && sim->now_ns < 2 * SEC_NS);
 	ck_assert_int_eq(totem_datagram(sim->host[0].totem, host_clock(sim, &sim->host[0]), leap,
-	    leap_len, NULL), TOTEM_DROP_MALFORMED);
+	    leap_len, nullptr), TOTEM_DROP_MALFORMED);
 	all_is_well(sim);
 }
 END_TEST

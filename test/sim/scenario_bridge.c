@@ -284,8 +284,8 @@ releases_settle(struct sim *sim, bool may_have_moved)
 	sim_run_for(sim, 5 * SEC_NS);
 	ck_assert_msg(sim->check.failed == 0, "%s", sim->check.what);
 	ck_assert_uint_eq(sim->last_change_ns, change_ns);
-	ck_assert_pstr_eq(check_v14_unsettled(&sim->history, true), NULL);
-	ck_assert_pstr_eq(check_v14_undelivered(&sim->history), NULL);
+	ck_assert_pstr_eq(check_v14_unsettled(&sim->history, true), nullptr);
+	ck_assert_pstr_eq(check_v14_undelivered(&sim->history), nullptr);
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		const uint32_t set = ring_hosts(sim, i), own = set & ~between;
 

@@ -61,7 +61,7 @@ START_TEST(collector_fails)
 	if (_i == 2)
 		host_last_words(sim, &sim->host[0]);
 	if (_i > 0) {
-		sim->filter = NULL;
+		sim->filter = nullptr;
 		host_kill(sim, &sim->host[0]);
 		sim->host[0].up = false;
 	}

@@ -19,7 +19,8 @@ static bool
 all_have_the_list(struct sim *sim)
 {
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && sim->host[i].list_version != sim->lists.version)
+		if (sim->host[i].totem != nullptr
+		    && sim->host[i].list_version != sim->lists.version)
 			return false;
 	return true;
 }
@@ -61,7 +62,7 @@ START_TEST(node_is_removed)
 	took_ns = stop_ns(sim, last);
 	ck_assert_msg(took_ns <= LEAVE_LIMIT_NS, "%" PRIu32 " nodes: %" PRIu64 " us", nodes,
 	    took_ns / US_NS);
-	if (sim->host[last].totem != NULL)
+	if (sim->host[last].totem != nullptr)
 		host_kill(sim, &sim->host[last]);
 	host_start(sim, &sim->host[last], HOST_INTACT);
 	sim_run_for(sim, 5 * SEC_NS);

@@ -133,7 +133,7 @@ START_TEST(one_hearer_is_enough)
 	if (miss == MISS_RESTARTED)
 		host_kill(sim, absent);
 	end_beside(sim, hearer, /* is_killed= */ i / MISS_KINDS % 2 != 0);
-	sim->filter = miss == MISS_TWO_ENDS ? NULL : leaves_lost;
+	sim->filter = miss == MISS_TWO_ENDS ? nullptr : leaves_lost;
 	loses_leaves = miss == MISS_LOST;
 	if (miss == MISS_TWO_ENDS) {
 		host_start(sim, ender, HOST_INTACT);

@@ -143,7 +143,7 @@ token_kept(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, siz
 {
 	if (from == 0 && to == 1 && data[FRAME_TYPE_AT] == WIRE_TOKEN) {
 		kept = frame_new(data, len);
-		sim->filter = NULL;
+		sim->filter = nullptr;
 	}
 	return FRAME_PASS;
 }
@@ -156,7 +156,7 @@ START_TEST(token_of_the_old_ring)
 
 	load_all(sim, 10, 1400);
 	sim_run_for(sim, SEC_NS);
-	for (sim->filter = token_kept; sim->filter != NULL;)
+	for (sim->filter = token_kept; sim->filter != nullptr;)
 		step(sim);
 	host_leave(sim, &sim->host[2]);
 	sim_run_for(sim, 100 * MS_NS);
@@ -171,10 +171,8 @@ START_TEST(token_of_the_old_ring)
 END_TEST
 
 static enum sim_verdict
-data_from_predecessor(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+data_from_predecessor(struct sim *, uint32_t from, uint32_t to, const uint8_t *data, size_t)
 {
-	(void) sim;
-	(void) len;
 	return to == 2 && from != 1 && data[FRAME_TYPE_AT] == WIRE_DATA ? FRAME_DROP : FRAME_PASS;
 }
 
@@ -189,17 +187,14 @@ START_TEST(last_holder_repeats)
 	load(sim, 0, 1, 100);
 	ck_assert(sim_run_until(sim, sim_settled, 100 * MS_NS));
 	ck_assert_uint_eq(sim->last_change_ns, change_ns);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	all_is_well(sim);
 }
 END_TEST
 
 static enum sim_verdict
-one_data_frame(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+one_data_frame(struct sim *, uint32_t, uint32_t to, const uint8_t *data, size_t)
 {
-	(void) sim;
-	(void) from;
-	(void) len;
 	return to == 2 && data[FRAME_TYPE_AT] == WIRE_DATA && sent_count[WIRE_DATA]++ > 0
 	    ? FRAME_DROP : FRAME_PASS;
 }
@@ -215,7 +210,7 @@ START_TEST(safe_message_in_part)
 	load(sim, 0, 1, 5000);
 	sim_run_for(sim, 20 * MS_NS);
 	islands(sim, 2);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	sim_run_for(sim, 3 * SEC_NS);
 	islands(sim, UINT32_MAX);
 	all_is_well(sim);
@@ -354,7 +349,7 @@ ack_repeated(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, s
 	sent_count[data[FRAME_TYPE_AT]]++;
 	if (from != 1 || data[FRAME_TYPE_AT] != WIRE_COMMIT_ACK)
 		return FRAME_PASS;
-	if (kept == NULL)
+	if (kept == nullptr)
 		kept = frame_new(data, len);
 	else
 		frame_arrives(sim, from, to, frame_new(kept->data, kept->len));
@@ -366,7 +361,7 @@ START_TEST(answer_to_an_earlier_attempt)
 {
 	struct sim *sim = world(4, 1, 803);
 
-	kept = NULL;
+	kept = nullptr;
 	memset(sent_count, 0, sizeof sent_count);
 	sim->filter = ack_repeated;
 	host_leave(sim, &sim->host[3]);
@@ -375,7 +370,7 @@ START_TEST(answer_to_an_earlier_attempt)
 	sim_run_for(sim, 100 * MS_NS);
 	ck_assert_uint_ge(sent_count[WIRE_COMMIT_ACK], 2);
 	ck_assert_uint_eq(sent_count[WIRE_COMMIT_INFO], 0);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	frame_put(kept);
 	all_is_well(sim);
 }
@@ -420,7 +415,7 @@ START_TEST(ask_for_another_incarnation)
 	sim_run_for(sim, 100 * MS_NS);
 	ck_assert_uint_gt(sent_count[WIRE_COMMIT_ASK], 0);
 	ck_assert_uint_eq(sent_count[WIRE_COMMIT_ACK], 0);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	all_is_well(sim);
 }
 END_TEST
@@ -463,17 +458,15 @@ START_TEST(recovery_across_the_wrap)
 END_TEST
 
 static enum sim_verdict
-recovered_lost(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+recovered_lost(struct sim *sim, uint32_t, uint32_t, const uint8_t *data, size_t len)
 {
 	struct wire_token token;
 
-	(void) from;
-	(void) to;
 	if (data[FRAME_TYPE_AT] != WIRE_TOKEN
 	    || !wire_token_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &token)
 	    || (token.flags & WIRE_TOKEN_RECOVERED) == 0)
 		return FRAME_PASS;
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	return FRAME_DROP;
 }
 
@@ -494,7 +487,7 @@ START_TEST(obligations_are_inherited)
 	host_kill(sim, &sim->host[4]);
 	if (_i >= 4) {
 		(void) state_await(sim, 0, TOTEM_RECOVERY);
-		for (sim->filter = recovered_lost; sim->filter != NULL;)
+		for (sim->filter = recovered_lost; sim->filter != nullptr;)
 			step(sim);
 		host_kill(sim, &sim->host[sender]);
 	} else {

@@ -155,7 +155,7 @@ START_TEST(needed_node_comes_in)
 	sim->timing.silence_ns = 5475 * MS_NS;
 	for (uint32_t i = 0; i < 3; i++) {
 		host_start(sim, &sim->host[i], HOST_MISSING);
-		totem_votes_set(sim->host[i].totem, 3, NULL, NULL, 0);
+		totem_votes_set(sim->host[i].totem, 3, nullptr, nullptr, 0);
 	}
 	sim_run_for(sim, SEC_NS);
 	ck_assert_uint_le(longest_stop_ns(sim, 2, 20 * SEC_NS), 100 * MS_NS);
@@ -222,12 +222,10 @@ START_TEST(overload_ends)
 END_TEST
 
 static enum sim_verdict
-recovery_slowed(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+recovery_slowed(struct sim *sim, uint32_t from, uint32_t, const uint8_t *data, size_t)
 {
 	static uint64_t committed_ns;
 
-	(void) to;
-	(void) len;
 	if (data[FRAME_TYPE_AT] == WIRE_COMMIT_ACK)
 		committed_ns = sim->now_ns;
 	return data[FRAME_TYPE_AT] == WIRE_TOKEN && from == 2
@@ -244,7 +242,7 @@ START_TEST(slow_recovery_ends)
 	host_kill(sim, &sim->host[4]);
 	ck_assert_msg(sim_run_until(sim, sim_settled, 20 * SEC_NS), "no ring: %s",
 	    check_v14_unsettled(&sim->history, false));
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	all_is_well(sim);
 }
 END_TEST
@@ -309,7 +307,7 @@ START_TEST(outage_ends_in_one_trip)
 	sim->filter = volley_count;
 	sim_run_for(sim, SEC_NS);
 	ck_assert_uint_ge(volley.most, 3);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	all_is_well(sim);
 }
 END_TEST

@@ -48,7 +48,7 @@ clock_s(void)
 static void
 child_end(void)
 {
-	if (child_record != NULL) {
+	if (child_record != nullptr) {
 		plan_write(child_sim->options.record, child_record);
 		(void) fflush(child_record);
 	}
@@ -65,7 +65,7 @@ child_assert_failed(const char *expression, const char *file, int line)
 	child_end();
 }
 
-static _Noreturn void
+[[noreturn]] static void
 child_run(const struct sim_options *options, FILE *record)
 {
 	(void) alarm(RUN_SECONDS_MAX);
@@ -87,9 +87,9 @@ verdict_of(const struct sim_options *options, FILE *record)
 	pid_t pid;
 	int status = 0;
 
-	if (told == NULL)
-		told = mmap(NULL, sizeof *told, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
-		    -1, 0);
+	if (told == nullptr)
+		told = mmap(nullptr, sizeof *told, PROT_READ | PROT_WRITE,
+		    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (told == MAP_FAILED)
 		abort();
 	memset(told, 0, sizeof *told);
@@ -114,8 +114,8 @@ verdict_of_plan(const struct plan *plan)
 {
 	return verdict_of(&(struct sim_options) {
 		.plan = plan, .app = shrinking->app, .lie = shrinking->lie,
-		.only = shrinking->lie != NULL ? shrinking->lie->property : 0,
-	}, NULL);
+		.only = shrinking->lie != nullptr ? shrinking->lie->property : 0,
+	}, nullptr);
 }
 
 /* Skips numbers and masks of hosts. */
@@ -157,7 +157,7 @@ static bool
 take(struct plan *plan, struct plan *candidate, const struct verdict *want)
 {
 	const bool is_of_quorum = plan_is_of_quorum(plan);
-	const uint32_t tries = plan_problem(candidate) != NULL ? 0
+	const uint32_t tries = plan_problem(candidate) != nullptr ? 0
 	    : is_of_quorum ? DRAW_TRIES : DICE_TRIES;
 
 	for (uint32_t i = 0; i < tries && time_left(); i++) {
@@ -465,15 +465,15 @@ shrink_plan(struct plan *plan, const struct shrink *shrink)
 bool
 shrink_record(struct plan *plan, const struct sim_options *options)
 {
-	struct plan empty = { 0 };
+	struct plan empty = {};
 	struct sim_options recorded = *options;
 	FILE *file = tmpfile();
 	bool done;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return false;
 	recorded.record = &empty;
-	recorded.story = NULL;
+	recorded.story = nullptr;
 	(void) verdict_of(&recorded, file);
 	rewind(file);
 	done = plan_read(plan, file, "the recorded run") == 0;

@@ -37,7 +37,7 @@ sick_allow(struct sim *sim, struct host *host, bool allowed)
 {
 	struct period *period = history_period(&sim->history, host->proc);
 
-	if (period != NULL)
+	if (period != nullptr)
 		period->spares |= allowed;
 	totem_spare_set(host->totem, sim->node_ids, allowed ? sim->node_count : 0);
 }
@@ -89,7 +89,7 @@ sick_lose(struct sim *sim, uint32_t host, uint32_t in_ppm, uint32_t out_ppm)
 static void
 pause_set(struct sim *sim, struct host *host, bool on)
 {
-	if (host->totem != NULL && host->paused != on)
+	if (host->totem != nullptr && host->paused != on)
 		(on ? host_pause : host_resume)(sim, host);
 }
 
@@ -105,7 +105,7 @@ cluster_start(struct sim *sim)
 static void
 faults_end(struct sim *sim)
 {
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	fault_heal(sim);
 }
 
@@ -154,7 +154,7 @@ lasting_run(struct sim *sim)
 	const uint32_t senders = dice_ppm(prng, 500000) ? 1 : (uint32_t) dice(prng, 2, count);
 	const uint64_t ways = ailment->kind == LOSSY ? dice(prng, 1, 3) : 3;
 	const uint64_t gap_ms = senders * dice_scaled(prng, 3, 200);
-	uint64_t sent_ns[TOTEM_NODES_MAX] = { 0 };
+	uint64_t sent_ns[TOTEM_NODES_MAX] = {};
 	size_t rings;
 
 	cluster_start(sim);
@@ -187,7 +187,7 @@ storm_mend(struct sim *sim)
 	for (struct host *host = sim->host; host < sim->host + sim->node_count; host++) {
 		host->island = 0;
 		pause_set(sim, host, false);
-		if (host->totem == NULL)
+		if (host->totem == nullptr)
 			host_start(sim, host, HOST_INTACT);
 		sick_allow(sim, host, true);
 		for (uint32_t to = 0; to < sim->node_count; to++)
@@ -239,12 +239,12 @@ storm_run(struct sim *sim)
 		struct host *host = &sim->host[prng_below(prng, sim->node_count)];
 
 		for (uint32_t i = 0; i < sim->node_count; i++)
-			if (sim->host[i].totem != NULL && dice_ppm(prng, 600000))
+			if (sim->host[i].totem != nullptr && dice_ppm(prng, 600000))
 				workload_add(sim, &sim->host[i], (uint32_t) dice(prng, 1, 3));
 		sim_run_for(sim, dice(prng, 0, 3 * sim_rotation_ns(sim)));
 		if (dice_ppm(prng, 500000))
 			storm_mend(sim);
-		else if (host->totem != NULL)
+		else if (host->totem != nullptr)
 			storm_strike(sim, host);
 		sim_run_for(sim, dice(prng, 0, 90 * MS_NS));
 	}
@@ -261,7 +261,7 @@ sick_init(struct sim *sim)
 	struct sick *sick = &sim->sick;
 
 	sick->chance.state = sim->options.seed * UINT64_C(0xd1342543de82ef95) + 5;
-	sick->bypass = bypass != NULL ? strcmp(bypass, "yes") == 0
+	sick->bypass = bypass != nullptr ? strcmp(bypass, "yes") == 0
 	    : !sim->options.calm && (kind != 0 || sim->options.seed % 5 != 0);
 	if (kind == 0 || sim->options.calm)
 		return;

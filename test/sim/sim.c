@@ -45,12 +45,12 @@ sim_new(const struct sim_options *options)
 	sim->options = *options;
 	if (sim->options.seconds == 0)
 		sim->options.seconds = 30;
-	if (options->plan != NULL) {
+	if (options->plan != nullptr) {
 		sim->options.seed = options->plan->world.seed;
 		sim->options.nodes = (uint32_t) options->plan->world.nodes;
 	}
 	sim->prng.state = sim->options.seed * UINT64_C(0x9e3779b97f4a7c15) + 1;
-	if (options->plan != NULL)
+	if (options->plan != nullptr)
 		sim->prng.state += options->plan->world.draw * UINT64_C(0xd1342543de82ef95);
 	sim->keep.state = sim->options.seed;
 	sim->chance.state = sim->options.seed * UINT64_C(0xbf58476d1ce4e5b9) + 2;
@@ -78,12 +78,12 @@ sim_new(const struct sim_options *options)
 	lists_init(sim);
 	lanes_init(sim);
 	sick_init(sim);
-	if (options->record != NULL)
+	if (options->record != nullptr)
 		plan_of_seed(options->record, sim);
 	sim->record = options->record;
-	if (options->lie != NULL && options->app == NULL)
+	if (options->lie != nullptr && options->app == nullptr)
 		mutation_init(sim);
-	if (options->app != NULL)
+	if (options->app != nullptr)
 		options->app->init(sim);
 	return sim;
 }
@@ -93,9 +93,9 @@ sim_free(struct sim *sim)
 {
 	struct happening happening;
 
-	if (sim == NULL)
-		return NULL;
-	if (sim->options.app != NULL)
+	if (sim == nullptr)
+		return nullptr;
+	if (sim->options.app != nullptr)
 		sim->options.app->done(sim);
 	while (heap_pop(&sim->heap, &happening))
 		frame_put(happening.frame);
@@ -121,7 +121,7 @@ sim_free(struct sim *sim)
 	free(sim->play_armed);
 	free(sim->quarantines);
 	free(sim);
-	return NULL;
+	return nullptr;
 }
 
 bool
@@ -207,7 +207,7 @@ static bool
 sim_nothing_pending(const struct sim *sim)
 {
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && sim->host[i].pending_count > 0)
+		if (sim->host[i].totem != nullptr && sim->host[i].pending_count > 0)
 			return false;
 	return true;
 }
@@ -219,8 +219,8 @@ sim_settled_apart(struct sim *sim)
 	    sim->timing.token_ns : sim->timing.consensus_ns;
 
 	return sim->now_ns - sim->last_change_ns >= rest_ns && sim_nothing_pending(sim)
-	    && check_v14_unsettled(&sim->history, true) == NULL
-	    && check_v14_undelivered(&sim->history) == NULL;
+	    && check_v14_unsettled(&sim->history, true) == nullptr
+	    && check_v14_undelivered(&sim->history) == nullptr;
 }
 
 bool
@@ -228,14 +228,14 @@ sim_settled(struct sim *sim)
 {
 	if (sim->forever && EXCUSED("V14 a permanent cut allows several rings"))
 		return sim_settled_apart(sim);
-	return sim_nothing_pending(sim) && check_v14_unsettled(&sim->history, false) == NULL
-	    && check_v14_undelivered(&sim->history) == NULL;
+	return sim_nothing_pending(sim) && check_v14_unsettled(&sim->history, false) == nullptr
+	    && check_v14_undelivered(&sim->history) == nullptr;
 }
 
 static bool
 sim_one_ring(struct sim *sim)
 {
-	return check_v14_unsettled(&sim->history, sim->forever) == NULL;
+	return check_v14_unsettled(&sim->history, sim->forever) == nullptr;
 }
 
 static void
@@ -243,12 +243,12 @@ sim_unsettled(struct sim *sim, const char *when)
 {
 	const char *text = check_v14_unsettled(&sim->history, sim->forever);
 
-	if (text == NULL)
+	if (text == nullptr)
 		text = check_v14_undelivered(&sim->history);
-	if (text == NULL && !sim_nothing_pending(sim))
+	if (text == nullptr && !sim_nothing_pending(sim))
 		text = "totem does not accept the pending messages";
 	check_fail(&sim->check, V14_LIVENESS, "%s: %s; last configuration change at %" PRIu64
-	    " ms", when, text == NULL ? "the cluster does not come to rest" : text,
+	    " ms", when, text == nullptr ? "the cluster does not come to rest" : text,
 	    sim->last_change_ns / MS_NS);
 	sim->check.failed_at_ns = sim->now_ns;
 }
@@ -265,21 +265,21 @@ sim_load_last(struct sim *sim)
 	    missing - sim->result.count[COUNT_APP] : 0;
 	each = 4 + missing / sim->node_count;
 	extra = missing;
-	if (sim->options.plan != NULL) {
+	if (sim->options.plan != nullptr) {
 		each = sim->options.plan->world.after_each;
 		extra = sim->options.plan->world.after_extra;
 	}
-	if (record != NULL) {
+	if (record != nullptr) {
 		record->world.after_each = each;
 		record->world.after_extra = extra;
 	}
 	/* The following messages are not acts of the plan.  They are drawn again in each run. */
-	sim->record = NULL;
+	sim->record = nullptr;
 	sim->chance.state = sim->options.seed ^ UINT64_C(0x94d049bb133111eb);
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		workload_add(sim, &sim->host[i], (uint32_t) each);
 	for (uint32_t i = 0; extra > 0 && i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL) {
+		if (sim->host[i].totem != nullptr) {
 			workload_add(sim, &sim->host[i], (uint32_t) extra);
 			extra = 0;
 		}
@@ -291,7 +291,7 @@ sim_rotation_ns(const struct sim *sim)
 	uint64_t rotation_ns = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			rotation_ns += sim->network.delay_ns + sim->network.jitter_ns + 30 * US_NS;
 	return rotation_ns;
 }
@@ -319,7 +319,7 @@ sim_apart_ns(const struct sim *sim)
 	uint64_t until_ns = sim->now_ns;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && sim->host[i].apart_until_ns > until_ns)
+		if (sim->host[i].totem != nullptr && sim->host[i].apart_until_ns > until_ns)
 			until_ns = sim->host[i].apart_until_ns;
 	return until_ns - sim->now_ns;
 }
@@ -464,11 +464,11 @@ sim_run(struct sim *sim)
 {
 	uint64_t faults = 0;
 
-	if (sim->options.app != NULL)
+	if (sim->options.app != nullptr)
 		return sim->options.app->run(sim);
-	if (sim->options.plan != NULL)
+	if (sim->options.plan != nullptr)
 		sim_play(sim);
-	else if (sim->sick.run != NULL)
+	else if (sim->sick.run != nullptr)
 		sim->sick.run(sim);
 	else if (sim->links.only)
 		lanes_run(sim);
@@ -476,8 +476,8 @@ sim_run(struct sim *sim)
 		faults = sim_run_seed(sim);
 	if (sim->check.failed == 0)
 		sim_converge(sim);
-	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == NULL
-	    && !sim->links.only && sim->sick.run == NULL)
+	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == nullptr
+	    && !sim->links.only && sim->sick.run == nullptr)
 		sim_not_easy(sim, faults);
 	sim_finish(sim);
 	return sim->result.failed;

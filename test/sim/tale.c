@@ -119,12 +119,12 @@ tale_begin(struct sim *sim)
 void
 tale_end(struct sim *sim)
 {
-	if (sim->tale == NULL)
+	if (sim->tale == nullptr)
 		return;
 	tale_flush(sim);
 	(void) printf("%s\n", sim->check.failed != 0 ? sim->check.what : "all properties hold");
 	free(sim->tale);
-	sim->tale = NULL;
+	sim->tale = nullptr;
 }
 
 void
@@ -133,7 +133,7 @@ tale_act(struct sim *sim, const struct act *act)
 	struct tale *tale = sim->tale;
 
 	if (act->kind == ACT_SEND) {
-		if (act->host < sim->node_count && sim->host[act->host].totem != NULL)
+		if (act->host < sim->node_count && sim->host[act->host].totem != nullptr)
 			tale->sent[act->host]++;
 		return;
 	}

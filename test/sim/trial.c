@@ -81,7 +81,7 @@ trial_quick(const struct sim *sim)
 static bool
 trial_settled(struct sim *sim)
 {
-	return check_v14_unsettled(&sim->history, false) == NULL;
+	return check_v14_unsettled(&sim->history, false) == nullptr;
 }
 
 static void
@@ -97,7 +97,7 @@ trial_within(struct sim *sim, sim_condition_fn condition, uint64_t limit_ns, con
 	}
 	text = check_v14_unsettled(&sim->history, false);
 	check_fail(&sim->check, V14_LIVENESS, "trial, %s: not true within %" PRIu64 " ms: %s (%s)",
-	    trial_name(sim->trial), limit_ns / MS_NS, what, text == NULL ? "undelivered" : text);
+	    trial_name(sim->trial), limit_ns / MS_NS, what, text == nullptr ? "undelivered" : text);
 	sim->check.failed_at_ns = sim->now_ns;
 }
 
@@ -115,10 +115,10 @@ trial_victim(struct sim *sim)
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		struct host *host = &sim->host[(from + i) % sim->node_count];
 
-		if (host->totem != NULL)
+		if (host->totem != nullptr)
 			return host;
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns the next live host. */
@@ -129,7 +129,7 @@ trial_next(struct sim *sim, const struct host *host)
 
 	do
 		at = (at + 1) % sim->node_count;
-	while (sim->host[at].totem == NULL);
+	while (sim->host[at].totem == nullptr);
 	return &sim->host[at];
 }
 
@@ -304,14 +304,13 @@ trial_repeated(struct sim *sim, struct host *sender)
 		workload_want(sim, sender, 300, false);
 		host_flush(sim, sender);
 		trial_soon(sim, REPEATED_NS + 8 * sim_rotation_ns(sim), "a message");
-		sim->filter = NULL;
+		sim->filter = nullptr;
 	}
 }
 
 static enum sim_verdict
-trial_deaf(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+trial_deaf(struct sim *sim, uint32_t, uint32_t to, const uint8_t *data, size_t len)
 {
-	(void) from;
 	return to == sim->trial_host && len > FRAME_TYPE_AT && data[FRAME_TYPE_AT] == WIRE_DATA ?
 	    FRAME_DROP : FRAME_PASS;
 }
@@ -323,11 +322,11 @@ trial_parted(struct sim *sim)
 	size_t alive = 0, count;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		alive += sim->host[i].totem != NULL;
+		alive += sim->host[i].totem != nullptr;
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		const struct host *host = &sim->host[i];
 
-		if (host->totem == NULL || i == sim->trial_host)
+		if (host->totem == nullptr || i == sim->trial_host)
 			continue;
 		(void) totem_members(host->totem, &count);
 		if (totem_state(host->totem) != TOTEM_OPERATIONAL || count != alive - 1)
@@ -360,7 +359,7 @@ trial_stuck(struct sim *sim, struct host *victim)
 	sim_run_for(sim, SHUNNED_NS);
 	if (sim->last_change_ns != change_ns)
 		trial_fail(sim, "the node that gets no data is taken in again at once");
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	sim_run_for(sim, sim_apart_ns(sim));
 	trial_must(sim, sim_settled, 2 * SEC_NS, "the node is a member again");
 }
@@ -377,7 +376,7 @@ trial_lost(struct sim *sim, struct host *victim)
 	sim->filter = trial_filter;
 	host_flush(sim, victim);
 	trial_must(sim, sim_settled, 1500 * MS_NS, "all is delivered");
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	trial_unchanged(sim, change_ns);
 	if (sim->trial == TRIAL_LOST_TOKEN)
 		trial_repeated(sim, victim);
@@ -395,13 +394,12 @@ trial_lost_joins(struct sim *sim, struct host *victim)
 	sim->filter = trial_filter;
 	host_start(sim, victim, HOST_INTACT);
 	trial_must(sim, trial_settled, 1500 * MS_NS, "the node is a member again");
-	sim->filter = NULL;
+	sim->filter = nullptr;
 }
 
 static enum sim_verdict
-trial_lose_probes(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+trial_lose_probes(struct sim *sim, uint32_t, uint32_t to, const uint8_t *data, size_t len)
 {
-	(void) from;
 	if (to != sim->trial_host || len <= FRAME_TYPE_AT || data[FRAME_TYPE_AT] != WIRE_PROBE
 	    || sim->trial_left == 0)
 		return FRAME_PASS;
@@ -432,7 +430,7 @@ trial_forged(struct sim *sim, struct host *victim)
 	for (uint32_t i = 0; i < sim->node_count * times; i++) {
 		struct host *host = &sim->host[i % sim->node_count];
 
-		if (host->totem != NULL && host != victim)
+		if (host->totem != nullptr && host != victim)
 			trial_refuse(sim, host, victim, i / sim->node_count * 300 * US_NS);
 	}
 	trial_unchanged(sim, change_ns);
@@ -442,19 +440,18 @@ trial_forged(struct sim *sim, struct host *victim)
 	sim->trial_host = victim->index;
 	sim->trial_left = 0;
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && &sim->host[i] != victim) {
+		if (sim->host[i].totem != nullptr && &sim->host[i] != victim) {
 			trial_refuse(sim, &sim->host[i], victim, 0);
 			sim->trial_left++;
 		}
 	sim->filter = trial_lose_probes;
 	trial_unchanged(sim, change_ns);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 }
 
 static enum sim_verdict
-trial_count_tokens(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+trial_count_tokens(struct sim *sim, uint32_t from, uint32_t, const uint8_t *data, size_t len)
 {
-	(void) to;
 	sim->trial_left += from == sim->trial_host && len > FRAME_TYPE_AT
 	    && data[FRAME_TYPE_AT] == WIRE_TOKEN;
 	return FRAME_PASS;
@@ -536,7 +533,7 @@ trial_double(struct sim *sim, struct host *victim)
 	struct host *twin = &sim->host[sim->node_count];
 	uint64_t change_ns = sim->last_change_ns;
 
-	if (twin->totem != NULL)
+	if (twin->totem != nullptr)
 		return;
 	twin->node_id = victim->node_id;
 	twin->cluster_hash = victim->cluster_hash;
@@ -553,9 +550,8 @@ trial_double(struct sim *sim, struct host *victim)
 }
 
 static enum sim_verdict
-trial_quiet(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+trial_quiet(struct sim *sim, uint32_t, uint32_t to, const uint8_t *data, size_t len)
 {
-	(void) from;
 	return len > FRAME_TYPE_AT && data[FRAME_TYPE_AT] == WIRE_LEAVE && to != sim->trial_host ?
 	    FRAME_DROP : FRAME_PASS;
 }
@@ -601,7 +597,7 @@ trial_quiet_leave(struct sim *sim, struct host *victim)
 		sim->trial_host = before->index;
 	sim->filter = trial_quiet;
 	host_leave(sim, victim);
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	trial_must(sim, trial_settled, 200 * MS_NS, "the others form a ring");
 	host_start(sim, victim, HOST_INTACT);
 	trial_must(sim, trial_settled, SEC_NS, "the node is a member again");
@@ -609,9 +605,8 @@ trial_quiet_leave(struct sim *sim, struct host *victim)
 }
 
 static enum sim_verdict
-trial_watch_token(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+trial_watch_token(struct sim *sim, uint32_t from, uint32_t, const uint8_t *data, size_t len)
 {
-	(void) to;
 	if (from == sim->trial_host && len > TOKEN_FLAGS_AT && data[FRAME_TYPE_AT] == WIRE_TOKEN
 	    && (data[TOKEN_FLAGS_AT] & WIRE_TOKEN_HOLD) != 0)
 		sim->trial_passed = true;
@@ -637,7 +632,7 @@ trial_steady(struct sim *sim, struct host *keeper)
 		if (sim->now_ns - passed_ns > STEADY_NS + 2 * sim_rotation_ns(sim))
 			trial_fail(sim, "a node that sends a little all the time keeps the token");
 	}
-	sim->filter = NULL;
+	sim->filter = nullptr;
 }
 
 /* First the keeper of the resting token sends a SAFE message: the token must go round at once.
@@ -669,7 +664,7 @@ trial_rest(struct sim *sim, struct host *keeper)
 		end_ns = sim->now_ns + 2 * sim->timing.hold_ns;
 		while (!sim->trial_passed && sim->now_ns < end_ns && sim_step(sim))
 			;
-		sim->filter = NULL;
+		sim->filter = nullptr;
 		workload_want(sim, other, 100, false);
 		host_flush(sim, other);
 		trial_soon(sim, late_ns + 2 * rotation_ns, "a message of another node");
@@ -692,7 +687,7 @@ static bool
 trial_without(struct sim *sim)
 {
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && i != sim->trial_host
+		if (sim->host[i].totem != nullptr && i != sim->trial_host
 		    && sim->history.proc[sim->host[i].proc].state != TOTEM_OPERATIONAL)
 			return false;
 	return true;
@@ -726,7 +721,7 @@ trial_unready(struct sim *sim, struct host *victim)
 		trial_must(sim, trial_without, UNANSWERED_NS, "the others form a ring without it");
 		sim_run_for(sim, 100 * MS_NS);
 	}
-	sim->filter = NULL;
+	sim->filter = nullptr;
 	sim_run_for(sim, sim_apart_ns(sim));
 	trial_must(sim, trial_settled, 2 * SEC_NS, "the node is a member when it answers");
 }
@@ -738,7 +733,7 @@ trial_run(struct sim *sim)
 	uint32_t alive = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		alive += sim->host[i].totem != NULL;
+		alive += sim->host[i].totem != nullptr;
 	if (sim->forever || sim->trial == TRIAL_NONE || alive < 2)
 		return;
 	/* A new ring may wait for the disk if its number is above the reserved ones. */

@@ -12,7 +12,7 @@ util_alloc(size_t size)
 {
 	void *memory = calloc(1, size);
 
-	if (memory == NULL) {
+	if (memory == nullptr) {
 		(void) fprintf(stderr, "out of memory\n");
 		abort();
 	}
@@ -25,7 +25,7 @@ util_grow(void *array, size_t *room, size_t size)
 	size_t more = *room == 0 ? 16 : *room;
 	void *grown = realloc(array, (*room + more) * size);
 
-	if (grown == NULL) {
+	if (grown == nullptr) {
 		(void) fprintf(stderr, "out of memory\n");
 		abort();
 	}

@@ -6,7 +6,6 @@
  */
 #ifndef SIM_UTIL_H
 #define SIM_UTIL_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -42,9 +42,9 @@ static uint32_t
 vc_modes(void)
 {
 	const char *wish = getenv("SIM_QUORUM");
-	const bool is_alone = wish != NULL && strcmp(wish, "only") == 0;
+	const bool is_alone = wish != nullptr && strcmp(wish, "only") == 0;
 
-	if (wish != NULL && strcmp(wish, "progress") == 0)
+	if (wish != nullptr && strcmp(wish, "progress") == 0)
 		return MODES_ANY_RUN | MODES_EVERYDAY | MODE_LISTS;
 	return MODES_ANY_RUN | MODE_LINKS | (is_alone ? MODE_PATIENCE : MODE_LISTS);
 }
@@ -53,14 +53,14 @@ int
 main(int argc, char **argv)
 {
 	static char paths[ENGINE_COUNT][PATH_MAX];
-	const char *const files[] = { paths[0], paths[1], paths[2], paths[3], NULL };
+	const char *const files[] = { paths[0], paths[1], paths[2], paths[3], nullptr };
 	struct subject subject = { .program = "vc", .app = &cpg_app, .lie = vc_lie,
 	    .lie_count = cpg_mutant_count, .files = files, .modes = vc_modes() };
 
 	/* A connection has megabytes of memory, of which most is never used.  The kernel clears
 	 * pages only when they are touched, but a reused block would be cleared as a whole. */
 	(void) mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
-	if (mixed_directory() != NULL)
+	if (mixed_directory() != nullptr)
 		engines_open(mixed_directory(), paths);
 	engines_open(cpg_engines_directory(), paths);
 	if (argc == 2 && strcmp(argv[1], "--times") == 0)

@@ -10,7 +10,7 @@
 void
 workload_want(struct sim *sim, struct host *host, uint32_t len, bool safe)
 {
-	if (sim->options.app != NULL)
+	if (sim->options.app != nullptr)
 		return;		/* its processes send messages themselves */
 	if (host->pending_first + host->pending_count == host->pending_room)
 		host->pending = util_grow(host->pending, &host->pending_room,
@@ -43,7 +43,7 @@ workload_size(struct sim *sim)
 void
 workload_add(struct sim *sim, struct host *host, uint32_t count)
 {
-	if (host->totem == NULL || !host->watched || sim->options.app != NULL)
+	if (host->totem == nullptr || !host->watched || sim->options.app != nullptr)
 		return;
 	for (uint32_t i = 0; i < count; i++) {
 		uint32_t size = workload_size(sim);
@@ -59,7 +59,7 @@ workload_add(struct sim *sim, struct host *host, uint32_t count)
 void
 workload_few(struct sim *sim, struct host *host, uint32_t count)
 {
-	if (host->totem == NULL || !host->watched || sim->options.app != NULL
+	if (host->totem == nullptr || !host->watched || sim->options.app != nullptr
 	    || sim->result.count[COUNT_APP] > 3u * sim->wanted)
 		return;
 	for (uint32_t i = 0; i < count; i++)

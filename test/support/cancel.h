@@ -7,7 +7,6 @@
 #ifndef TEST_SUPPORT_CANCEL_H
 #define TEST_SUPPORT_CANCEL_H
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #ifdef __SANITIZE_ADDRESS__
 #include <sanitizer/asan_interface.h>
@@ -45,20 +44,20 @@ cancelable_run(void *object)
 	pthread_cleanup_push(cancelable_clear, self);
 	(void) self->run(self->argument);
 	pthread_cleanup_pop(0);
-	return NULL;
+	return nullptr;
 }
 
 static inline bool
 cancelable_start(struct cancelable *self)
 {
-	return pthread_create(&self->thread, NULL, cancelable_run, self) == 0;
+	return pthread_create(&self->thread, nullptr, cancelable_run, self) == 0;
 }
 
 /* True: the cancellation has ended the thread. */
 static inline bool
 cancelable_end(struct cancelable *self)
 {
-	void *result = NULL;
+	void *result = nullptr;
 
 	return pthread_cancel(self->thread) == 0 && pthread_join(self->thread, &result) == 0
 	    && result == PTHREAD_CANCELED;

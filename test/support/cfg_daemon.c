@@ -26,11 +26,10 @@ bool cfg_daemon_waits, cfg_daemon_has_links;
 /* Describes nodes 1 to 100.  Node 7 is the local one, node 9 is missing, node 10 is heard but in no
  * ring with it, and nodes with even numbers have an IPv6 address. */
 static int
-host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
+host_node_info(const struct cs_host *, size_t index, struct cs_node_info *ret_info)
 {
 	uint32_t id = (uint32_t) index + 1;
 
-	(void) host;
 	if (index >= NODES)
 		return -ENOENT;
 	*ret_info = (struct cs_node_info) { .link = CS_LINK_DOWN };
@@ -82,9 +81,8 @@ host_node_link(const struct cs_host *host, size_t index, uint32_t link, struct c
 }
 
 static int
-host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
+host_ignore(struct cs_host *, const uint32_t *node_ids, size_t count)
 {
-	(void) host;
 	for (size_t i = 0; i < count; i++)
 		if (node_ids[i] == LOCAL || node_ids[i] == 0 || node_ids[i] > NODES)
 			return -EINVAL;
@@ -95,9 +93,8 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 }
 
 static int
-host_command(struct cs_host *host, enum cs_command command, const void *data, size_t len)
+host_command(struct cs_host *, enum cs_command command, const void *data, size_t len)
 {
-	(void) host;
 	switch (command) {
 	case CS_COMMAND_REOPEN_LOGS:
 		return len == 0 ? 0 : -EOPNOTSUPP;
@@ -117,16 +114,14 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 }
 
 static bool
-host_may_change(const struct cs_host *host, const struct cs_conn *conn)
+host_may_change(const struct cs_host *, const struct cs_conn *conn)
 {
-	(void) host;
 	return conn->uid == getuid();
 }
 
 static int
-host_store_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
+host_store_get(struct cs_host *, const char *key, struct cs_value *ret_value)
 {
-	(void) host;
 	if (strcmp(key, "cfg.shutdown_timeout") != 0)
 		return -ENOENT;
 	*ret_value = (struct cs_value) { CS_VALUE_UINT32, &cfg_daemon_answer_ms, sizeof(uint32_t) };
@@ -134,29 +129,25 @@ host_store_get(struct cs_host *host, const char *key, struct cs_value *ret_value
 }
 
 static int
-host_store_set(struct cs_host *host, const struct cs_conn *client, const char *key,
+host_store_set(struct cs_host *, const struct cs_conn *, const char *key,
     const struct cs_value *value)
 {
-	(void) host;
-	(void) client;
 	ck_assert(strncmp(key, "config.reload_", 14) == 0
-	    || strstr(key, "members.") != NULL);
+	    || strstr(key, "members.") != nullptr);
 	ck_assert_uint_gt(value->len, 0);
 	return 0;
 }
 
 static uint16_t
-host_peer_version(const struct cs_host *host, uint32_t node_id)
+host_peer_version(const struct cs_host *, uint32_t node_id)
 {
-	(void) host;
 	return node_id == CFG_DAEMON_OUTSIDER ? 0 : cs_engine_descriptor.version;
 }
 
 static int
-host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov,
+host_multicast(struct cs_host *, enum cs_guarantee guarantee, const struct iovec *iov,
     size_t count)
 {
-	(void) host;
 	if (count != 1 || guarantee != CS_AGREED || iov->iov_len > sizeof message)
 		return -EMSGSIZE;
 	memcpy(message, iov->iov_base, iov->iov_len);

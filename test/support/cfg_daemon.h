@@ -7,7 +7,6 @@
  */
 #ifndef TEST_SUPPORT_CFG_DAEMON_H
 #define TEST_SUPPORT_CFG_DAEMON_H
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

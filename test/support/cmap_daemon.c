@@ -15,9 +15,8 @@ static uint64_t calls;
 static pid_t daemon_pid;
 
 static int
-statistic_get(void *instance, const char *key, struct cs_value *ret_value)
+statistic_get(void *, const char *key, struct cs_value *ret_value)
 {
-	(void) instance;
 	if (strcmp(key, "stats.test.fixed") == 0) {
 		*ret_value = (struct cs_value) { CS_VALUE_STRING, "fixed", sizeof "fixed" };
 		return 0;
@@ -67,9 +66,8 @@ store_fill(void)
 }
 
 static void
-store_report(void *host)
+store_report(void *)
 {
-	(void) host;
 	while (kv_report(store))
 		;
 }

@@ -26,7 +26,7 @@ copy_of(const void *data, size_t len)
 {
 	void *copy = malloc(len > 0 ? len : 1);
 
-	if (copy == NULL)
+	if (copy == nullptr)
 		broken("out of memory");
 	if (len > 0)
 		memcpy(copy, data, len);
@@ -39,7 +39,7 @@ queue_push(struct world_queue *queue, struct world_message message)
 	if (queue->count == queue->size) {
 		queue->size = queue->size > 0 ? 2 * queue->size : 16;
 		queue->items = realloc(queue->items, queue->size * sizeof queue->items[0]);
-		if (queue->items == NULL)
+		if (queue->items == nullptr)
 			broken("out of memory");
 	}
 	queue->items[queue->count++] = message;
@@ -57,7 +57,7 @@ queue_drop(struct world_queue *queue)
 	for (size_t i = queue->head; i < queue->count; i++)
 		free(queue->items[i].data);
 	free(queue->items);
-	*queue = (struct world_queue) { 0 };
+	*queue = (struct world_queue) {};
 }
 
 uint32_t
@@ -93,7 +93,7 @@ host_multicast(struct cs_host *mock, enum cs_guarantee guarantee, const struct i
 	for (size_t i = 0; i < iov_count; i++)
 		message.len += iov[i].iov_len;
 	at = message.data = malloc(message.len);
-	if (at == NULL)
+	if (at == nullptr)
 		broken("out of memory");
 	for (size_t i = 0; i < iov_count; at += iov[i++].iov_len)
 		memcpy(at, iov[i].iov_base, iov[i].iov_len);
@@ -102,11 +102,10 @@ host_multicast(struct cs_host *mock, enum cs_guarantee guarantee, const struct i
 }
 
 static void
-host_reply(struct cs_host *host, struct cs_conn *mock, const void *data, size_t len)
+host_reply(struct cs_host *, struct cs_conn *mock, const void *data, size_t len)
 {
 	struct world_conn *conn = (struct world_conn *) mock;
 
-	(void) host;
 	if (conn->answered || len > sizeof conn->reply)
 		broken("answered twice, or too much");
 	conn->answered = true;
@@ -115,14 +114,13 @@ host_reply(struct cs_host *host, struct cs_conn *mock, const void *data, size_t 
 }
 
 static int
-host_event(struct cs_host *host, struct cs_conn *mock, uint32_t function,
+host_event(struct cs_host *, struct cs_conn *mock, uint32_t function,
     const struct iovec *iov, size_t iov_count)
 {
 	struct world_conn *conn = (struct world_conn *) mock;
 	struct world_event *event = &conn->events[conn->event_count];
 	uint8_t *at;
 
-	(void) host;
 	event->len = 0;
 	for (size_t i = 0; i < iov_count; i++)
 		event->len += iov[i].iov_len;
@@ -135,7 +133,7 @@ host_event(struct cs_host *host, struct cs_conn *mock, uint32_t function,
 		broken("too many events at once");
 	event->function = function;
 	at = event->data = malloc(event->len + 1);
-	if (at == NULL)
+	if (at == nullptr)
 		broken("out of memory");
 	for (size_t i = 0; i < iov_count; at += iov[i++].iov_len)
 		if (iov[i].iov_len > 0)
@@ -173,7 +171,7 @@ drain(struct world *world, uint32_t node)
 	for (size_t i = 0; i < world->conn_count; i++) {
 		struct world_conn *conn = world->conns[i];
 
-		if (conn->node == node && world->on_events != NULL
+		if (conn->node == node && world->on_events != nullptr
 		    && (conn->event_count > 0 || conn->answered))
 			world->on_events(world, conn, world->moment);
 	}
@@ -184,7 +182,7 @@ world_open(struct world *world, uint32_t node, pid_t pid)
 {
 	struct world_conn *conn = calloc(1, sizeof *conn);
 
-	if (conn == NULL || world->conn_count == 256)
+	if (conn == nullptr || world->conn_count == 256)
 		broken("too many connections");
 	conn->world = world;
 	conn->node = node;
@@ -242,7 +240,7 @@ world_record(struct world *world, struct world_conn *conn, uint32_t function,
 	uint8_t *bytes = malloc(record.len + 1);
 	int r;
 
-	if (bytes == NULL)
+	if (bytes == nullptr)
 		broken("out of memory");
 	memcpy(bytes, head, head_len);
 	if (len > 0)
@@ -268,9 +266,9 @@ bool
 world_send(struct world *world, uint32_t node)
 {
 	struct world_node *host = &world->nodes[node];
-	struct world_queue *from = NULL;
+	struct world_queue *from = nullptr;
 
-	if (host->mock.engine == NULL || host->ring == UINT32_MAX)
+	if (host->mock.engine == nullptr || host->ring == UINT32_MAX)
 		return false;
 	world->moment = WORLD_MESSAGE;
 	if (host->syncing && !host->sync_sent && cpg->sync_process(host->mock.engine) == 0) {
@@ -287,7 +285,7 @@ world_send(struct world *world, uint32_t node)
 		from = &host->sync;
 	else if (host->mock.active && !queue_empty(&host->app))
 		from = &host->app;
-	if (from == NULL)
+	if (from == nullptr)
 		return (host->syncing && !host->sync_sent) || host->starved;
 	queue_push(&world->rings[host->ring].order, from->items[from->head++]);
 	return true;
@@ -337,7 +335,7 @@ world_deliver(struct world *world, uint32_t node)
 	const struct world_message *message;
 	struct world_ring *ring;
 
-	if (host->mock.engine == NULL || host->ring == UINT32_MAX
+	if (host->mock.engine == nullptr || host->ring == UINT32_MAX
 	    || host->delivered == world->rings[host->ring].order.count)
 		return false;
 	ring = &world->rings[host->ring];
@@ -453,7 +451,7 @@ ring_begin(struct world *world, uint32_t bits)
 		world->ring_size = world->ring_size > 0 ? 2 * world->ring_size : 16;
 		world->rings = realloc(world->rings,
 		    world->ring_size * sizeof world->rings[0]);
-		if (world->rings == NULL)
+		if (world->rings == nullptr)
 			broken("out of memory");
 	}
 	world->rings[world->ring_count] = (struct world_ring) { .members = bits };
@@ -495,18 +493,18 @@ is_ring(const struct world *world, uint32_t ring, uint32_t bits)
 void
 world_rings(struct world *world, const uint32_t *group, bool force)
 {
-	uint32_t bits[WORLD_NODES] = { 0 }, done = 0;
+	uint32_t bits[WORLD_NODES] = {}, done = 0;
 
 	for (uint32_t i = 0; i < world->node_count; i++)
 		for (uint32_t j = 0; j < world->node_count; j++)
-			if (world->nodes[i].mock.engine != NULL
-			    && world->nodes[j].mock.engine != NULL && group[i] == group[j])
+			if (world->nodes[i].mock.engine != nullptr
+			    && world->nodes[j].mock.engine != nullptr && group[i] == group[j])
 				bits[i] |= 1u << j;
 	for (uint32_t i = 0; i < world->node_count; i++) {
 		const struct world_node *host = &world->nodes[i];
 		uint32_t movers = 0;
 
-		if (host->mock.engine == NULL || (done >> i & 1) != 0)
+		if (host->mock.engine == nullptr || (done >> i & 1) != 0)
 			continue;
 		if (!force && is_ring(world, host->ring, bits[i]))
 			continue;
@@ -534,7 +532,7 @@ world_crash(struct world *world, uint32_t node)
 		if (world->conns[i]->node == node)
 			conn_forget(world, world->conns[i]);
 	cpg->exit(host->mock.engine);
-	host->mock.engine = NULL;
+	host->mock.engine = nullptr;
 	queue_drop(&host->sync);
 	queue_drop(&host->app);
 }
@@ -563,7 +561,7 @@ world_new(uint32_t node_count, uint64_t seed)
 {
 	struct world *world = calloc(1, sizeof *world);
 
-	if (world == NULL)
+	if (world == nullptr)
 		broken("out of memory");
 	world->prng.state = seed;
 	world->node_count = node_count;
@@ -576,7 +574,7 @@ struct world *
 world_free(struct world *world)
 {
 	for (uint32_t i = 0; i < world->node_count; i++)
-		if (world->nodes[i].mock.engine != NULL)
+		if (world->nodes[i].mock.engine != nullptr)
 			world_crash(world, i);
 	for (uint32_t i = 0; i < world->ring_count; i++) {
 		world->rings[i].order.head = 0;
@@ -584,5 +582,5 @@ world_free(struct world *world)
 	}
 	free(world->rings);
 	free(world);
-	return NULL;
+	return nullptr;
 }

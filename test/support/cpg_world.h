@@ -13,7 +13,6 @@
  */
 #ifndef TEST_SUPPORT_CPG_WORLD_H
 #define TEST_SUPPORT_CPG_WORLD_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

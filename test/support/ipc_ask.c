@@ -30,7 +30,7 @@ ask_call(struct client *client, uint32_t function, void *data, size_t len)
 {
 	struct iovec iov = { .iov_base = data, .iov_len = len };
 
-	ck_assert_int_eq(client_call(client, function, &iov, 1, NULL, 0, NULL), CS_OK);
+	ck_assert_int_eq(client_call(client, function, &iov, 1, nullptr, 0, nullptr), CS_OK);
 }
 
 struct toy_state
@@ -39,7 +39,8 @@ ask_state(struct client *client)
 	struct toy_state state;
 	size_t len;
 
-	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, NULL, 0, &state, sizeof state, &len),
+	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, nullptr, 0, &state, sizeof state,
+	    &len),
 	    CS_OK);
 	ck_assert_uint_eq(len, sizeof state);
 	return state;
@@ -62,7 +63,7 @@ ask_active_wait(struct client *client, uint64_t count)
 		state = ask_state(client);
 		if (state.active == count)
 			return state;
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	} while (cs_timestamp_get() < until);
 	ck_abort_msg("%" PRIu64 " connections after 5 s", state.active);
 	return state;
@@ -85,7 +86,7 @@ struct toy_state
 ask_state_settled(struct client *client, pid_t pid)
 {
 	for (int i = 0; i < 250 && has_memory_fd(pid); i++)
-		(void) poll(NULL, 0, 20);
+		(void) poll(nullptr, 0, 20);
 	ck_assert(!has_memory_fd(pid));
 	return ask_state(client);
 }

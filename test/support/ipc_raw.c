@@ -46,7 +46,7 @@ raw_open(struct raw *raw)
 
 	raw->bytes = ipc_map_bytes(hello.to_daemon_bytes, hello.to_client_bytes);
 	ck_assert_int_eq(connect_memory(raw->bytes, &memory_fd), 0);
-	raw->map = mmap(NULL, raw->bytes, PROT_READ | PROT_WRITE, MAP_SHARED, memory_fd, 0);
+	raw->map = mmap(nullptr, raw->bytes, PROT_READ | PROT_WRITE, MAP_SHARED, memory_fd, 0);
 	ck_assert_ptr_ne(raw->map, MAP_FAILED);
 	raw->page = (struct ipc_page *) (void *) raw->map;
 	raw->to_daemon = (struct ipc_ring) {

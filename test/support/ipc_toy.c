@@ -53,14 +53,12 @@ static struct toy_timer {
 } timers[TIMERS_MAX];
 
 static int32_t
-timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t span_ns, void *data,
+timer_add(qb_loop_t *, enum qb_loop_priority, uint64_t span_ns, void *data,
     qb_loop_timer_dispatch_fn fire, qb_loop_timer_handle *ret_handle)
 {
 	size_t i = 0;
 
-	(void) loop;
-	(void) priority;
-	while (i < TIMERS_MAX && timers[i].fire != NULL)
+	while (i < TIMERS_MAX && timers[i].fire != nullptr)
 		i++;
 	if (i == TIMERS_MAX)
 		abort();
@@ -70,10 +68,9 @@ timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t span_ns, voi
 }
 
 static int32_t
-timer_del(qb_loop_t *loop, qb_loop_timer_handle handle)
+timer_del(qb_loop_t *, qb_loop_timer_handle handle)
 {
-	(void) loop;
-	timers[handle].fire = NULL;
+	timers[handle].fire = nullptr;
 	return 0;
 }
 
@@ -81,19 +78,19 @@ timer_del(qb_loop_t *loop, qb_loop_timer_handle handle)
 static bool
 clock_step(uint64_t until_ns)
 {
-	struct toy_timer *first = NULL;
+	struct toy_timer *first = nullptr;
 	qb_loop_timer_dispatch_fn fire;
 
 	now_ns = until_ns;
 	for (size_t i = 0; i < TIMERS_MAX; i++)
-		if (timers[i].fire != NULL && timers[i].due_ns <= now_ns) {
+		if (timers[i].fire != nullptr && timers[i].due_ns <= now_ns) {
 			first = &timers[i];
 			now_ns = first->due_ns;
 		}
-	if (first == NULL)
+	if (first == nullptr)
 		return false;
 	fire = first->fire;
-	first->fire = NULL;
+	first->fire = nullptr;
 	fire(first->data);
 	return true;
 }
@@ -108,26 +105,23 @@ toy_turned(void *host)
 
 	if (server->congested && server->stats.backlog_bytes == 0 && !server->work_due)
 		toy->state.congested_idle++;
-	if (waiter == NULL)
+	if (waiter == nullptr)
 		return;
-	toy->waiter = NULL;
+	toy->waiter = nullptr;
 	while (clock_step(toy->until_ns))
 		ipc_congestion_check(server);
 	if (toy_ticks_on_call)
 		ipc_tick(server);
-	ipc_reply(waiter, NULL, 0);
+	ipc_reply(waiter, nullptr, 0);
 }
 
 /* --- the engine --- */
 
 static int
-toy_authorise(void *host, uid_t uid, gid_t gid, pid_t pid)
+toy_authorise(void *host, uid_t, gid_t, pid_t)
 {
 	struct toy *toy = host;
 
-	(void) uid;
-	(void) gid;
-	(void) pid;
 	if (toy->door == TOY_DOOR_OPEN)
 		return 0;
 	return toy->door == TOY_DOOR_REFUSE ? -EACCES : -EAGAIN;
@@ -139,7 +133,7 @@ toy_opened(void *host, struct ipc_conn *conn)
 	struct toy *toy = host;
 	struct toy_conn *mine = calloc(1, sizeof *mine);
 
-	if (mine == NULL)
+	if (mine == nullptr)
 		return -ENOMEM;
 	mine->conn = conn;
 	LIST_INSERT_HEAD(&toy->conns, mine, link);
@@ -155,7 +149,7 @@ toy_closed(void *host, struct ipc_conn *conn)
 	struct toy_conn *mine = ipc_conn_private(conn);
 
 	if (toy->waiter == conn)
-		toy->waiter = NULL;
+		toy->waiter = nullptr;
 	toy->state.closed++;
 	toy->state.closed_records += mine->records;
 	toy->state.closed_errors += mine->errors;
@@ -174,11 +168,10 @@ toy_kick(void *data)
 }
 
 static int32_t
-toy_released(int32_t number, void *data)
+toy_released(int32_t, void *data)
 {
 	struct toy *toy = data;
 
-	(void) number;
 	ipc_server_hold(toy->server, false);
 	return 0;
 }
@@ -247,7 +240,7 @@ toy_burst(struct toy *toy, struct ipc_conn *conn, bool all, const void *data, si
 		return;
 	memcpy(&burst, data, sizeof burst);
 	bytes = calloc(1, burst.bytes);
-	if (bytes == NULL)
+	if (bytes == nullptr)
 		abort();
 	for (uint32_t i = 0; i < burst.count; i++) {
 		struct iovec iov = { .iov_base = bytes, .iov_len = burst.bytes };
@@ -268,9 +261,9 @@ fds_count(void)
 	DIR *dir = opendir("/proc/self/fd");
 	uint64_t count = 0;
 
-	while (dir != NULL && readdir(dir) != NULL)
+	while (dir != nullptr && readdir(dir) != nullptr)
 		count++;
-	if (dir != NULL)
+	if (dir != nullptr)
 		(void) closedir(dir);
 	return count;
 }
@@ -282,10 +275,10 @@ resident_kib(void)
 	unsigned long value = 0;
 	char line[256];
 
-	while (file != NULL && fgets(line, sizeof line, file) != NULL)
+	while (file != nullptr && fgets(line, sizeof line, file) != nullptr)
 		if (sscanf(line, "VmRSS: %lu", &value) == 1)
 			break;
-	if (file != NULL)
+	if (file != nullptr)
 		(void) fclose(file);
 	return value;
 }
@@ -333,7 +326,7 @@ toy_request(void *host, struct ipc_conn *conn, uint32_t function, const void *da
 		toy_burst(toy, conn, function == TOY_CALL_BURST_ALL, data, len);
 		break;
 	case TOY_CALL_BURST_BEHIND:
-		ipc_reply(conn, NULL, 0);
+		ipc_reply(conn, nullptr, 0);
 		toy_burst(toy, conn, false, data, len);
 		return;
 	case TOY_CALL_SILENCE:
@@ -354,13 +347,13 @@ toy_request(void *host, struct ipc_conn *conn, uint32_t function, const void *da
 		limit_fds();
 		break;
 	case TOY_CALL_CLOSE:
-		ipc_reply(conn, NULL, 0);
+		ipc_reply(conn, nullptr, 0);
 		ipc_disconnect(conn, "the test asked for it");
 		return;
 	default:	/* tidy: open set */
 		break;
 	}
-	ipc_reply(conn, NULL, 0);
+	ipc_reply(conn, nullptr, 0);
 }
 
 static void
@@ -380,20 +373,17 @@ toy_congested(void *host, bool on)
 }
 
 static void
-toy_log(void *host, int priority, const char *text)
+toy_log(void *, int, const char *text)
 {
-	(void) host;
-	(void) priority;
-	if (getenv("TOY_VERBOSE") != NULL)
+	if (getenv("TOY_VERBOSE") != nullptr)
 		(void) fprintf(stderr, "%s\n", text);
 }
 
 static int32_t
-toy_stop(int32_t number, void *data)
+toy_stop(int32_t, void *data)
 {
 	struct toy *toy = data;
 
-	(void) number;
 	qb_loop_stop(toy->loop);
 	return 0;
 }
@@ -477,7 +467,7 @@ void
 toy_pause(pid_t pid)
 {
 	ck_assert_int_eq(kill(pid, SIGSTOP), 0);
-	ck_assert_int_eq(waitpid(pid, NULL, WUNTRACED), pid);
+	ck_assert_int_eq(waitpid(pid, nullptr, WUNTRACED), pid);
 }
 
 void

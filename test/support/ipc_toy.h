@@ -6,7 +6,6 @@
  */
 #ifndef TEST_SUPPORT_IPC_TOY_H
 #define TEST_SUPPORT_IPC_TOY_H
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -10,7 +10,7 @@
 #include <check.h>
 
 #define _mark_point(file, line) ({ \
-	static _Thread_local int is_marked; \
+	static thread_local int is_marked; \
 	if (!is_marked) \
 		_mark_point(file, line); \
 	(void) (is_marked = 1); \

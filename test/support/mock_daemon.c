@@ -22,9 +22,8 @@ static bool timer_runs;
 qb_loop_t *mock_daemon_loop;
 
 static uint64_t
-host_now(const struct cs_host *host)
+host_now(const struct cs_host *)
 {
-	(void) host;
 	return cs_timestamp_get();
 }
 
@@ -35,7 +34,7 @@ on_timer(void *data)
 
 	timer_runs = false;
 	cs_engine_descriptor.expire(host->engine);
-	if (mock.turned != NULL)
+	if (mock.turned != nullptr)
 		mock.turned(host);
 }
 
@@ -76,7 +75,7 @@ server_run(int ready_fd)
 	(void) ipc_name(name, sizeof name, mock.service, getenv("COROSYNC_INSTANCE"));
 	if (ipc_server_new(mock_daemon_loop, &config, &handlers, &host, &server) < 0)
 		_exit(1);
-	if (mock.started != NULL)
+	if (mock.started != nullptr)
 		mock.started(&host);
 	(void) !write(ready_fd, "+", 1);
 	qb_loop_run(mock_daemon_loop);
@@ -111,5 +110,5 @@ void
 mock_daemon_stop(pid_t pid)
 {
 	ck_assert_int_eq(kill(pid, SIGKILL), 0);
-	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
+	ck_assert_int_eq(waitpid(pid, nullptr, 0), pid);
 }

@@ -45,8 +45,8 @@ log_line(const struct cs_host *host, int priority, const char *format, ...)
 	va_end(arguments);
 	if (priority <= host->printed_priority)
 		(void) fprintf(stderr, "node %u: %s\n", host->node_id, line);
-	if (host->forbids_newlines && strstr(format, "quorum device %s") == NULL)
-		cs_assert(strchr(line, '\n') == NULL);
+	if (host->forbids_newlines && strstr(format, "quorum device %s") == nullptr)
+		cs_assert(strchr(line, '\n') == nullptr);
 }
 
 /* --- other nodes and quorum --- */
@@ -89,7 +89,7 @@ bytes_touch(const void *data, size_t len)
 {
 	void *volatile copy = malloc(len + 1);
 
-	cs_assert(copy != NULL);
+	cs_assert(copy != nullptr);
 	if (len > 0)
 		memcpy(copy, data, len);
 	free(copy);
@@ -107,7 +107,7 @@ static int
 event(struct cs_host *host, struct cs_conn *conn, uint32_t function, const struct iovec *iov,
     size_t count)
 {
-	cs_assert(conn->private != NULL);
+	cs_assert(conn->private != nullptr);
 	for (size_t i = 0; i < count; i++) {
 		if (iov[i].iov_len > host->event_part_bytes_max)
 			return -EMSGSIZE;
@@ -150,8 +150,8 @@ key_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_
 static void
 spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const char *why)
 {
-	host->needed = node_ids == NULL ? 0 : UINT64_MAX;
-	for (size_t i = 0; node_ids != NULL && i < count; i++)
+	host->needed = node_ids == nullptr ? 0 : UINT64_MAX;
+	for (size_t i = 0; node_ids != nullptr && i < count; i++)
 		host->needed &= ~(UINT64_C(1) << node_ids[i] % 64);
 }
 
@@ -160,7 +160,7 @@ static bool has_carrier(const struct cs_host *host) { return true; }
 static int
 blocks(struct cs_host *host, const struct cs_blocks *request)
 {
-	return request == NULL ? 0 : -ENOTSUP;
+	return request == nullptr ? 0 : -ENOTSUP;
 }
 
 /* --- the start --- */
@@ -198,7 +198,7 @@ mock_host_init(struct cs_host *host)
 		.store_ops = { .size = sizeof host->store_ops, .get = key_get, .set = key_set,
 		    .remove = key_remove, .track = key_track },
 		.node_id = 1, .now_ns = 1, .event_part_bytes_max = SIZE_MAX,
-		.printed_priority = getenv("MOCK_LOG") != NULL ? LOG_DEBUG : LOG_EMERG,
+		.printed_priority = getenv("MOCK_LOG") != nullptr ? LOG_DEBUG : LOG_EMERG,
 		.quorum.size = sizeof host->quorum, .owner.changed = cs_engine_descriptor.changed,
 	};
 }

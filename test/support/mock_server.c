@@ -36,7 +36,7 @@ mock_server_attach(struct cs_host *host)
 
 static int authorise(void *host, uid_t uid, gid_t gid, pid_t pid) { return 0; }
 static void congested(void *host, bool on) { }
-static void log_line(void *host, int priority, const char *text) { cs_assert(text != NULL); }
+static void log_line(void *host, int priority, const char *text) { cs_assert(text != nullptr); }
 
 static int
 opened(void *host, struct ipc_conn *ipc)
@@ -44,7 +44,7 @@ opened(void *host, struct ipc_conn *ipc)
 	struct cs_conn *conn = malloc(sizeof *conn);
 	int r;
 
-	cs_assert(conn != NULL);
+	cs_assert(conn != nullptr);
 	*conn = (struct cs_conn) { .ipc = ipc, .pid = ipc_conn_pid(ipc), .uid = ipc_conn_uid(ipc) };
 	ipc_conn_private_set(ipc, conn);
 	r = cs_engine_descriptor.conn_open(((struct cs_host *) host)->engine, conn);

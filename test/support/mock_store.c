@@ -17,13 +17,13 @@ get(struct cs_host *host, const char *key, struct cs_value *ret_value)
 static int
 set(struct cs_host *host, const struct cs_conn *conn, const char *key, const struct cs_value *value)
 {
-	return kv_set(host->store, conn == NULL ? KV_DAEMON : KV_CLIENT, key, value);
+	return kv_set(host->store, conn == nullptr ? KV_DAEMON : KV_CLIENT, key, value);
 }
 
 static int
 unset(struct cs_host *host, const struct cs_conn *conn, const char *key)
 {
-	return kv_remove(host->store, conn == NULL ? KV_DAEMON : KV_CLIENT, key);
+	return kv_remove(host->store, conn == nullptr ? KV_DAEMON : KV_CLIENT, key);
 }
 
 static int

@@ -30,17 +30,16 @@ ring_change(const struct cs_host *host, const struct quorum_step *step)
 }
 
 static int32_t
-on_step(int32_t fd, int32_t events, void *data)
+on_step(int32_t fd, int32_t, void *data)
 {
 	struct cs_host *host = data;
 	struct quorum_step step;
 	struct cs_quorum result;
 
-	(void) events;
 	if (read(fd, &step, sizeof step) != (ssize_t) sizeof step)
 		_exit(0);
 	host->quorum = (struct cs_quorum) {
-		.size = sizeof host->quorum, .provider = step.has_provider ? "test" : NULL,
+		.size = sizeof host->quorum, .provider = step.has_provider ? "test" : nullptr,
 		.quorate = step.quorate, .total_votes = step.total_votes,
 	};
 	result = host->quorum;

@@ -6,7 +6,6 @@
  */
 #ifndef TEST_SUPPORT_QUORUM_DAEMON_H
 #define TEST_SUPPORT_QUORUM_DAEMON_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define QUORUM_DAEMON_NODES	8u

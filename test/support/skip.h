@@ -3,7 +3,6 @@
  */
 #ifndef TEST_SUPPORT_SKIP_H
 #define TEST_SUPPORT_SKIP_H
-#include <stdbool.h>
 #include <stdio.h>
 #include <unistd.h>
 

@@ -49,7 +49,8 @@ tally_open(void)
 	const size_t count = ((uintptr_t) places_end - (uintptr_t) places_first)
 	    / sizeof *places_first;
 
-	sums = mmap(NULL, sizeof *sums, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	sums = mmap(nullptr, sizeof *sums, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+	    -1, 0);
 	if (sums == MAP_FAILED)
 		abort();
 	if (count == 0)
@@ -118,7 +119,7 @@ tally_print(FILE *out)
 static bool
 name_is_listed(const char *name, const char *const list[])
 {
-	for (size_t i = 0; list[i] != NULL; i++)
+	for (size_t i = 0; list[i] != nullptr; i++)
 		if (strcmp(list[i], name) == 0)
 			return true;
 	return false;

@@ -9,7 +9,6 @@
  */
 #ifndef TEST_TALLY_H
 #define TEST_TALLY_H
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -28,7 +27,7 @@ struct tally_place {
 
 /* The linker collects all places in one section, so that those that no run reaches are known. */
 #define TALLY(kind, name) __extension__ ({ \
-	static struct tally_place tally_here = { kind, "" name, NULL }; \
+	static struct tally_place tally_here = { kind, "" name, nullptr }; \
 	static struct tally_place *tally_entry __attribute__((used, section("tally_places"))) \
 	    = &tally_here; \
 	tally_count(&tally_here); \

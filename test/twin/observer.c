@@ -19,7 +19,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -80,7 +79,7 @@ is_refused(cs_error_t error)
 		say("end");
 		_exit(0);
 	}
-	(void) poll(NULL, 0, RETRY_MS);
+	(void) poll(nullptr, 0, RETRY_MS);
 	return true;
 }
 
@@ -106,12 +105,11 @@ quorum_follow(quorum_notification_fn_t notify)
 }
 
 static void
-on_view(quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t count, uint32_t *nodes)
+on_view(quorum_handle_t, uint32_t quorate, uint64_t ring, uint32_t count, uint32_t *nodes)
 {
 	char list[128] = "";
 	size_t used = 0;
 
-	(void) handle;
 	for (uint32_t i = 0; i < count && used < sizeof list; i++)
 		used += (size_t) snprintf(list + used, sizeof list - used, " %" PRIu32, nodes[i]);
 	say("view %" PRIu64 " %" PRIu32 "%s", ring, quorate, list);
@@ -160,7 +158,7 @@ messages_run(void *unused)
 {
 	cpg_callbacks_t calls = { .cpg_deliver_fn = on_message };
 	static char text[1 << 20];
-	struct cpg_name name = { 0 };
+	struct cpg_name name = {};
 	const struct iovec iov = { text, load_bytes > 0 ? MIN(load_bytes, sizeof text) : 8 };
 	unsigned int node = 0;
 	cpg_handle_t handle;
@@ -180,7 +178,7 @@ messages_run(void *unused)
 		for (is_delivered = false; !is_delivered;)
 			(void) is_refused(cpg_dispatch(handle, CS_DISPATCH_ONE));
 		say("delivered");
-	} while (poll(NULL, 0, until_tick_ms(load_bytes > 0 ? LOAD_MS : SEND_MS)) == 0);
+	} while (poll(nullptr, 0, until_tick_ms(load_bytes > 0 ? LOAD_MS : SEND_MS)) == 0);
 	return unused;
 }
 
@@ -191,13 +189,13 @@ main(int argc, char **argv)
 	pthread_t thread;
 
 	if (argc > 1) {
-		load_bytes = strtoul(argv[1], NULL, 10);
-		(void) messages_run(NULL);
+		load_bytes = strtoul(argv[1], nullptr, 10);
+		(void) messages_run(nullptr);
 		return 0;
 	}
 	handle = quorum_follow(on_view);
-	if (pthread_create(&thread, NULL, questions_run, NULL) != 0
-	    || pthread_create(&thread, NULL, messages_run, NULL) != 0)
+	if (pthread_create(&thread, nullptr, questions_run, nullptr) != 0
+	    || pthread_create(&thread, nullptr, messages_run, nullptr) != 0)
 		return 1;
 	while (is_refused(quorum_dispatch(handle, CS_DISPATCH_BLOCKING)))
 		continue;

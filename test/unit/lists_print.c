@@ -35,7 +35,7 @@ lists_print(const char *file)
 	size_t len;
 	char *text, *list;
 
-	cs_assert(keys != NULL && config_reports_init(&reports) == 0);
+	cs_assert(keys != nullptr && config_reports_init(&reports) == 0);
 	if (config_load_text(&config, file, &reports, &text, &len) == 0) {
 		cs_assert(daemon_keys_of_file(keys, &config, text, len) == 0);
 		list = reload_list_make(&config, keys, "");

@@ -21,7 +21,7 @@ recordmake_begin(uint32_t node_id, size_t bytes)
 	struct recordmake made = { .len = recorder_bytes(bytes) };
 
 	made.data = aligned_alloc(4096, (made.len + 4095) / 4096 * 4096);
-	if (made.data == NULL)
+	if (made.data == nullptr)
 		abort();
 	memset(made.data, 0, made.len);
 	if (recorder_attach(made.data, &config) < 0)
@@ -67,7 +67,7 @@ recordmake_write(const char *path, const void *data, size_t len)
 {
 	FILE *file = fopen(path, "we");
 
-	if (file == NULL || fwrite(data, 1, len, file) != len || fclose(file) != 0) {
+	if (file == nullptr || fwrite(data, 1, len, file) != len || fclose(file) != 0) {
 		(void) fprintf(stderr, "%s: %s\n", path, strerror(errno));
 		exit(EXIT_FAILURE);
 	}
@@ -79,7 +79,7 @@ main(int argc, char **argv)
 {
 	struct recordmake made;
 	uint64_t records = 1024;
-	uint64_t count = argc == 3 ? strtoull(argv[2], NULL, 10) : 0;
+	uint64_t count = argc == 3 ? strtoull(argv[2], nullptr, 10) : 0;
 
 	if (count == 0) {
 		(void) fprintf(stderr, "usage: recordmake FILE EVENTS\n");

@@ -39,7 +39,7 @@ log_clear(struct bus_log *log)
 	for (size_t i = 0; i < log->count; i++)
 		free(log->messages[i].data);
 	log->count = 0;
-	log->start = (struct bus_record) { 0 };
+	log->start = (struct bus_record) {};
 }
 
 void
@@ -178,7 +178,7 @@ node_send(struct bus *bus, size_t node)
 	size_t len;
 	bool safe;
 
-	if (n->replica == NULL || n->part == BUS_NOWHERE
+	if (n->replica == nullptr || n->part == BUS_NOWHERE
 	    || !replica_message(n->replica, &data, &len, &safe))
 		return false;
 	bus->item_count += ((const uint8_t *) data)[1] == MSG_ITEMS && len > 60;
@@ -388,7 +388,7 @@ void
 bus_merge_all(struct bus *bus)
 {
 	for (size_t i = 0; i < bus->node_count; i++) {
-		if (bus->nodes[i].replica == NULL)
+		if (bus->nodes[i].replica == nullptr)
 			bus_start(bus, i);
 		else if (bus->nodes[i].part == BUS_NOWHERE)
 			bus_connect(bus, i);
@@ -401,7 +401,7 @@ bus_ask(struct bus *bus, size_t node, const char *account, int64_t amount_cents)
 {
 	struct bus_asked *asked;
 
-	if (bus->nodes[node].replica == NULL || bus->asked_count == BUS_ASKED_MAX)
+	if (bus->nodes[node].replica == nullptr || bus->asked_count == BUS_ASKED_MAX)
 		return false;
 	asked = &bus->asked[bus->asked_count];
 	*asked = (struct bus_asked) { .node = node, .ticket = bus->asked_count++, };
@@ -415,7 +415,7 @@ bus_ask(struct bus *bus, size_t node, const char *account, int64_t amount_cents)
 bool
 bus_settled(const struct bus *bus, size_t node)
 {
-	return bus->nodes[node].replica != NULL && replica_settled(bus->nodes[node].replica);
+	return bus->nodes[node].replica != nullptr && replica_settled(bus->nodes[node].replica);
 }
 
 const struct bus_asked *

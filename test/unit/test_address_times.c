@@ -130,10 +130,10 @@ START_TEST(address_comes_after_the_start)
 	static struct config config = { .node_id = CONFIG_UNSET, .links = 1, .node_count = 2,
 	    .nodes = { { .node_id = 1, .address = { ADDRESS } },
 	    { .node_id = 2, .address = { "192.0.2.2" } } } };
-	struct start *start = NULL;
+	struct start *start = nullptr;
 
 	absence_begin(_i);
-	ck_assert_int_eq(start_new(NULL, &config, "/dev/null", &handlers, NULL, &start), 0);
+	ck_assert_int_eq(start_new(nullptr, &config, "/dev/null", &handlers, nullptr, &start), 0);
 	while (noticed_ns == 0 && timer_ns > virtual_ns && virtual_ns <= comes_ns + LIMIT_NS) {
 		virtual_ns = timer_ns;
 		tick(start);

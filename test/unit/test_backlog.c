@@ -27,7 +27,7 @@ static void
 pieces_take(struct queue *queue, size_t from, size_t to)
 {
 	for (size_t i = from; i < to; i++) {
-		char got[8] = { 0 };
+		char got[8] = {};
 
 		queue_take(queue, (uint8_t *) got, strlen(pieces[i].text));
 		ck_assert_str_eq(got, pieces[i].text);

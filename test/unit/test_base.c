@@ -107,7 +107,7 @@ END_TEST
 /* A length from the wire can have any value. */
 START_TEST(buf_huge_length_is_refused)
 {
-	uint8_t bytes[4] = { 0 };
+	uint8_t bytes[4] = {};
 	struct buf_reader in = buf_reader(bytes, sizeof bytes);
 	struct buf_writer out = buf_writer(bytes, sizeof bytes);
 
@@ -131,7 +131,7 @@ START_TEST(buf_lends_and_leaves_room)
 
 	ck_assert_ptr_eq(buf_put_room(&out, 6), bytes);
 	ck_assert_ptr_null(buf_put_room(&out, 1));
-	buf_put_bytes(&out, NULL, 0);
+	buf_put_bytes(&out, nullptr, 0);
 	ck_assert(!buf_writer_ok(&out));
 }
 END_TEST
@@ -167,10 +167,10 @@ END_TEST
 
 START_TEST(nodebits_holds_each_slot)
 {
-	struct nodebits all = { { 0 } };
+	struct nodebits all = { {} };
 
 	for (size_t slot = 0; slot < 128; slot++) {
-		struct nodebits one = { { 0 } };
+		struct nodebits one = { {} };
 
 		ck_assert(nodebits_empty(&one));
 		nodebits_add(&one, slot);
@@ -193,7 +193,7 @@ END_TEST
 START_TEST(nodebits_algebra)
 {
 	struct prng prng = { .state = (uint64_t) _i };
-	struct nodebits a = { { 0 } }, b = { { 0 } }, sum, rest;
+	struct nodebits a = { {} }, b = { {} }, sum, rest;
 	bool in_a[128] = { false }, in_b[128] = { false };
 	bool within = true, equal = true;
 
@@ -240,7 +240,7 @@ END_TEST
 START_TEST(prng_below_stays_below_and_reaches_all)
 {
 	struct prng prng = { .state = 42 };
-	unsigned int seen[7] = { 0 };
+	unsigned int seen[7] = {};
 
 	for (int i = 0; i < 7000; i++) {
 		uint64_t value = prng_below(&prng, 7);
@@ -255,9 +255,8 @@ START_TEST(prng_below_stays_below_and_reaches_all)
 END_TEST
 
 static void
-exit_with_line(const char *expression, const char *file, int line)
+exit_with_line(const char *expression, const char *, int line)
 {
-	(void) file;
 	_exit(strcmp(expression, "1 == 2") == 0 && line > 0 ? 7 : 8);
 }
 
@@ -273,7 +272,7 @@ START_TEST(assert_aborts_by_default)
 {
 	(void) close(STDERR_FILENO);
 	cs_assert_handler_set(exit_with_line);
-	cs_assert_handler_set(NULL);
+	cs_assert_handler_set(nullptr);
 	cs_assert(1 == 2);
 }
 END_TEST
@@ -350,7 +349,7 @@ END_TEST
 
 START_TEST(limiter_counts_what_it_leaves_out)
 {
-	struct limiter limiter = { 0 };
+	struct limiter limiter = {};
 
 	ck_assert(limiter_due(&limiter, 0, 10));
 	ck_assert(!limiter_due(&limiter, 0, 10));
@@ -364,7 +363,7 @@ END_TEST
 
 START_TEST(limiter_forgets_the_key_that_ends_first)
 {
-	struct limiter table[2] = { { 0 } };
+	struct limiter table[2] = { {} };
 
 	ck_assert(limiter_due(limiter_of(table, 2, 0), 1, 100));
 	ck_assert(limiter_due(limiter_of(table, 2, 7), 2, 10));

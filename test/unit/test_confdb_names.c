@@ -16,7 +16,7 @@ START_TEST(prefixes_and_objects)
 		const char *parent, *key, *prefix, *name;
 	} cases[] = {
 		{ "", "totem.version", "totem.", "totem" },
-		{ "totem.", "totem.version", NULL, NULL },
+		{ "totem.", "totem.version", nullptr, nullptr },
 		{ "totem.", "totem.interface.10.ttl", "totem.interface.10.", "interface" },
 		{ "totem.", "totem.interface.ringnumber", "totem.interface.", "interface" },
 		{ "logging.", "logging.logger_subsys.A.debug", "logging.logger_subsys.A.",
@@ -27,7 +27,7 @@ START_TEST(prefixes_and_objects)
 		{ "", "eth/1.mtu", "eth/1.", "eth/1" },
 		{ "", "eth/02.mtu", "eth/02.", "eth/02" },
 		{ "", "/.mtu", "/.", "/" },
-		{ "runtime.", "totem.version", NULL, NULL },
+		{ "runtime.", "totem.version", nullptr, nullptr },
 		{ "runtime.", "runtime.members.1.ip", "runtime.members.", "members" },
 		{ "runtime.members.", "runtime.members.1.ip", "runtime.members.1.", "1" },
 	};
@@ -37,7 +37,7 @@ START_TEST(prefixes_and_objects)
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const bool is_child = confdb_child(cases[i].parent, cases[i].key, &object);
 
-		ck_assert_msg(is_child == (cases[i].prefix != NULL), "case %zu", i);
+		ck_assert_msg(is_child == (cases[i].prefix != nullptr), "case %zu", i);
 		if (!is_child)
 			continue;
 		ck_assert_str_eq(object.prefix, cases[i].prefix);

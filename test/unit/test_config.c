@@ -58,10 +58,10 @@ static const struct config_report *
 report_with(const char *part)
 {
 	for (size_t i = 0; i < reports.count; i++) {
-		if (strstr(reports.report[i].text, part) != NULL)
+		if (strstr(reports.report[i].text, part) != nullptr)
 			return &reports.report[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -69,11 +69,11 @@ expect(enum config_report_kind kind, const char *part)
 {
 	const struct config_report *report = report_with(part);
 
-	if (report == NULL) {
+	if (report == nullptr) {
 		for (size_t i = 0; i < reports.count; i++)
 			fprintf(stderr, "  %s\n", reports.report[i].text);
 	}
-	ck_assert_msg(report != NULL, "no report has: %s", part);
+	ck_assert_msg(report != nullptr, "no report has: %s", part);
 	ck_assert_int_eq(report->kind, kind);
 }
 
@@ -127,7 +127,8 @@ START_TEST(table_limits_hold)
 			(void) snprintf(keys, sizeof keys, "%s: %llu", key->key,
 			    (unsigned long long) value);
 			read_totem(keys);
-			ck_assert_msg((report_with(part) == NULL && report_with(least) == NULL)
+			ck_assert_msg((report_with(part) == nullptr
+			    && report_with(least) == nullptr)
 			    == good, "%s", keys);
 		}
 	}

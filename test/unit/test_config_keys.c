@@ -17,14 +17,13 @@ static struct config_reports reports;
 static char seen[16384];
 
 static int
-item_note(void *host, const struct config_item *item)
+item_note(void *, const struct config_item *item)
 {
 	static const char *const type[] = { [CONFIG_STRING] = "str", [CONFIG_U8] = "u8",
 	    [CONFIG_U16] = "u16", [CONFIG_U32] = "u32", [CONFIG_U64] = "u64",
 	    [CONFIG_I32] = "i32" };
 	size_t len = strlen(seen);
 
-	(void) host;
 	if (item->width == CONFIG_STRING)
 		(void) snprintf(seen + len, sizeof seen - len, "%s (str) = %s\n", item->key,
 		    item->text);
@@ -43,7 +42,7 @@ expect(const char *text, const char *lines)
 	ck_assert_int_eq(config_read_text(&config, "t.conf", text, strlen(text), &reports), 0);
 	config_finish(&config, "t.conf", &reports);
 	seen[0] = '\0';
-	ck_assert_int_eq(config_items(&config, text, strlen(text), item_note, NULL), 0);
+	ck_assert_int_eq(config_items(&config, text, strlen(text), item_note, nullptr), 0);
 	ck_assert_str_eq(seen, lines);
 	config_reports_done(&reports);
 }

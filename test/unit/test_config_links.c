@@ -42,7 +42,7 @@ read_file(const char *totem, const char *nodes)
 			(void) snprintf(said + strlen(said), sizeof said - strlen(said), "%s\n",
 			    reports.report[i].text);
 	found = config_link_fault_new(&before, &config, &reports);
-	(void) snprintf(fault, sizeof fault, "%s", found != NULL ? found : "");
+	(void) snprintf(fault, sizeof fault, "%s", found != nullptr ? found : "");
 	count = reports.error_count;
 	config_reports_done(&reports);
 	return count;
@@ -167,7 +167,7 @@ static const struct {
 START_TEST(fault_is_a_warning)
 {
 	ck_assert_msg(read_file(faults[_i].totem, faults[_i].nodes) == 0, "%s", said);
-	ck_assert_msg(strstr(said, faults[_i].warning) != NULL, "%s", said);
+	ck_assert_msg(strstr(said, faults[_i].warning) != nullptr, "%s", said);
 	ck_assert_uint_eq(config.links, faults[_i].links);
 	ck_assert_int_eq(config.nodes[0].address[1][0] != '\0', faults[_i].first_has);
 	ck_assert_int_eq(config.nodes[1].address[1][0] != '\0', faults[_i].second_has);

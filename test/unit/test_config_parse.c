@@ -21,7 +21,7 @@ collect(void *host, const struct config_event *event)
 	struct seen *seen = host;
 	size_t len = strlen(seen->text);
 
-	if (event->key == NULL)
+	if (event->key == nullptr)
 		(void) snprintf(seen->text + len, sizeof seen->text - len, "%u[%s] ", event->line,
 		    event->section);
 	else
@@ -118,7 +118,7 @@ START_TEST(syntax_errors_name_the_line)
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		ck_assert_int_eq(parse(bad[i].text, &seen, &error), -EBADMSG);
 		ck_assert_uint_eq(error.line, bad[i].line);
-		ck_assert_msg(strstr(error.text, bad[i].part) != NULL, "%s: %s", bad[i].text,
+		ck_assert_msg(strstr(error.text, bad[i].part) != nullptr, "%s: %s", bad[i].text,
 		    error.text);
 	}
 	ck_assert_int_eq(config_parse("a\0b", 3, collect, &seen, &error), -EBADMSG);

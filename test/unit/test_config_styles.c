@@ -19,24 +19,26 @@
 enum kind { OPEN, CLOSE, NUMBER, TIME, WORD, ADDRESS, FREE };
 
 static const struct item { enum kind kind; const char *name, *value; } items[] = {
-	{ OPEN, "totem", NULL },
+	{ OPEN, "totem", nullptr },
 		{ NUMBER, "version", "2" }, { FREE, "cluster_name", "the bank" },
 		{ TIME, "token", "5000" }, { TIME, "join", "60" }, { WORD, "transport", "udpu" },
 		{ WORD, "secauth", "off" }, { NUMBER, "netmtu", "1400" },
-		{ OPEN, "interface", NULL }, { NUMBER, "mcastport", "5407" }, { CLOSE, NULL, NULL },
-	{ CLOSE, NULL, NULL },
-	{ OPEN, "nodelist", NULL },
-		{ OPEN, "node", NULL }, { ADDRESS, "ring0_addr", "10.0.0.1" },
-		{ NUMBER, "nodeid", "17" }, { FREE, "name", "alpha" }, { CLOSE, NULL, NULL },
-		{ OPEN, "node", NULL }, { ADDRESS, "ring0_addr", "beta-2.example" },
-		{ NUMBER, "nodeid", "18" }, { CLOSE, NULL, NULL },
-	{ CLOSE, NULL, NULL },
-	{ OPEN, "logging", NULL },
+		{ OPEN, "interface", nullptr }, { NUMBER, "mcastport", "5407" },
+		{ CLOSE, nullptr, nullptr },
+	{ CLOSE, nullptr, nullptr },
+	{ OPEN, "nodelist", nullptr },
+		{ OPEN, "node", nullptr }, { ADDRESS, "ring0_addr", "10.0.0.1" },
+		{ NUMBER, "nodeid", "17" }, { FREE, "name", "alpha" }, { CLOSE, nullptr, nullptr },
+		{ OPEN, "node", nullptr }, { ADDRESS, "ring0_addr", "beta-2.example" },
+		{ NUMBER, "nodeid", "18" }, { CLOSE, nullptr, nullptr },
+	{ CLOSE, nullptr, nullptr },
+	{ OPEN, "logging", nullptr },
 		{ WORD, "to_logfile", "yes" }, { FREE, "logfile", "/var/log/ring.log" },
 		{ WORD, "debug", "trace" }, { WORD, "syslog_priority", "warning" },
-		{ OPEN, "logger_subsys", NULL }, { WORD, "subsys", "CPG" }, { WORD, "debug", "on" },
-		{ CLOSE, NULL, NULL },
-	{ CLOSE, NULL, NULL },
+		{ OPEN, "logger_subsys", nullptr }, { WORD, "subsys", "CPG" },
+		{ WORD, "debug", "on" },
+		{ CLOSE, nullptr, nullptr },
+	{ CLOSE, nullptr, nullptr },
 };
 
 struct writer {
@@ -102,7 +104,7 @@ put_value(struct writer *w, const struct item *item)
 
 	put(w, quoted ? quote[0] : "");
 	if (item->kind == NUMBER && chance(w, 3) == 0) {
-		(void) snprintf(number, sizeof number, "0x%lx", strtoul(item->value, NULL, 10));
+		(void) snprintf(number, sizeof number, "0x%lx", strtoul(item->value, nullptr, 10));
 		put(w, number);
 	} else {
 		put(w, item->value);
@@ -178,10 +180,10 @@ save(struct writer *w, char to[TEXT_BYTES * 2])
 	size_t len = 0;
 
 	for (const char *c = w->text; *c != '\0'; c++) {
-		const char *part = *c == '\n' ? end : NULL;
-		size_t part_len = part != NULL ? strlen(part) : 1;
+		const char *part = *c == '\n' ? end : nullptr;
+		size_t part_len = part != nullptr ? strlen(part) : 1;
 
-		memcpy(to + len, part != NULL ? part : c, part_len);
+		memcpy(to + len, part != nullptr ? part : c, part_len);
 		len += part_len;
 	}
 	return len;

@@ -25,11 +25,10 @@ static struct config_reports reports;
 static char text[4096], items[4096];
 
 static int
-item_add(void *host, const struct config_item *item)
+item_add(void *, const struct config_item *item)
 {
 	const size_t len = strlen(items);
 
-	(void) host;
 	(void) snprintf(items + len, sizeof items - len, "%s=%llu\n", item->key,
 	    (unsigned long long) item->number);
 	return 0;
@@ -48,7 +47,7 @@ is_tolerated(const char *totem, const char *rest)
 	ck_assert_int_eq(config_read_text(&config, "t.conf", text, strlen(text), &reports), 0);
 	config_finish(&config, "t.conf", &reports);
 	items[0] = '\0';
-	ck_assert_int_eq(config_items(&config, text, strlen(text), item_add, NULL), 0);
+	ck_assert_int_eq(config_items(&config, text, strlen(text), item_add, nullptr), 0);
 	for (size_t i = 0; i < reports.count; i++)
 		has_invalid |= reports.report[i].is_invalid;
 	return has_invalid && reports.error_count == 0;
@@ -75,7 +74,7 @@ START_TEST(zero_means_the_default)
 		ck_assert_msg(is_tolerated(line, LIST), "%s", line);
 		ck_assert_mem_eq(&config.timing, &usual, offsetof(struct totem_timing, announced));
 		ck_assert_uint_eq(config_window_in_use(&config), 0);
-		ck_assert_msg(strstr(items, "=0\nnodelist.node.0.nodeid") == NULL, "%s", items);
+		ck_assert_msg(strstr(items, "=0\nnodelist.node.0.nodeid") == nullptr, "%s", items);
 	}
 	ck_assert(is_tolerated(LINK("mcastport: 0"), LIST));
 	ck_assert_uint_eq(config_node_port(&config, &config.nodes[0], 0), 5405);
@@ -204,7 +203,7 @@ main(void)
 	SRunner *runner = srunner_create(suite);
 	int failed;
 
-	tcase_add_checked_fixture(tc, NULL, teardown);
+	tcase_add_checked_fixture(tc, nullptr, teardown);
 	tcase_add_test(tc, zero_means_the_default);
 	tcase_add_test(tc, the_ring_gets_counts_within_their_ranges);
 	tcase_add_test(tc, a_long_token_never_wraps_around);

@@ -58,8 +58,9 @@ START_TEST(blanks_and_quotes)
 	};
 	static const struct { const char *text, *inner; } quoted[] = {
 		{ "\"a b\"", "a b" }, { "'a'", "a" }, { "\342\200\234 a\342\200\235", "a" },
-		{ "\302\253\302\240a\302\240\302\273", "a" }, { "\223a\224", NULL }, { "\"\"", "" },
-		{ "\"", NULL }, { "\"a", NULL }, { "say \"a\"", NULL }, { "", NULL },
+		{ "\302\253\302\240a\302\240\302\273", "a" }, { "\223a\224", nullptr },
+		{ "\"\"", "" },
+		{ "\"", nullptr }, { "\"a", nullptr }, { "say \"a\"", nullptr }, { "", nullptr },
 	};
 	char text[64];
 
@@ -72,8 +73,8 @@ START_TEST(blanks_and_quotes)
 
 		(void) snprintf(text, sizeof text, "%s", quoted[i].text);
 		inner = config_unquote(text);
-		ck_assert((inner == NULL) == (quoted[i].inner == NULL));
-		if (inner != NULL)
+		ck_assert((inner == nullptr) == (quoted[i].inner == nullptr));
+		if (inner != nullptr)
 			ck_assert_str_eq(inner, quoted[i].inner);
 	}
 }

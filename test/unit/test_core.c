@@ -44,7 +44,7 @@ teardown(void)
 /* Each changed byte and each wrong length is detected. */
 START_TEST(state_file_is_guarded)
 {
-	uint8_t data[STATE_FILE_BYTES + 1] = { 0 };
+	uint8_t data[STATE_FILE_BYTES + 1] = {};
 	uint64_t seq = 0;
 
 	state_encode(UINT64_C(0x123456789abcdef), data);
@@ -259,7 +259,7 @@ START_TEST(instance_admits_one)
 		if (status == -EBUSY)
 			break;
 		instance_unlock(&second);
-		(void) poll(NULL, 0, 10);
+		(void) poll(nullptr, 0, 10);
 	}
 	ck_assert_int_eq(status, -EBUSY);
 	ck_assert_int_eq(holder, child);
@@ -303,8 +303,8 @@ START_TEST(names_resolve_in_a_thread)
 	const struct addrinfo hints = { .ai_family = AF_INET, .ai_socktype = SOCK_DGRAM };
 	/* On a machine without /etc/hosts even this name may be unknown, and then its error must
 	 * arrive. */
-	const int expected = getaddrinfo("localhost", NULL, &hints, &list);
-	struct resolve_answer answers[2] = { 0 };
+	const int expected = getaddrinfo("localhost", nullptr, &hints, &list);
+	struct resolve_answer answers[2] = {};
 	static struct work_queue queue;
 	struct net_address address;
 

@@ -238,7 +238,7 @@ START_TEST(last_safe_messages_of_a_dead_node)
 		"'one' 'two' -3:12(3) =2 'three' ",
 		"'one' 'two' 'three' -3:12(3) =2 ",
 	};
-	unsigned int seen[4] = { 0 };
+	unsigned int seen[4] = {};
 	char text[256];
 
 	for (uint64_t seed = 1; seed <= 60; seed++) {
@@ -298,7 +298,7 @@ START_TEST(last_messages_of_a_new_process)
 		"+3:12(1) =3 'one' -3:12(3) =2 ",
 		"+3:12(1) =3 'one' 'two' -3:12(3) =2 ",
 	};
-	unsigned int seen[3] = { 0 };
+	unsigned int seen[3] = {};
 	char text[256];
 
 	for (uint64_t seed = 1; seed <= 60; seed++) {
@@ -402,7 +402,7 @@ START_TEST(garbage_of_clients_is_refused)
 {
 	struct world *world = world_new(1, 1);
 	struct world_conn *a;
-	uint8_t data[600] = { 0 };
+	uint8_t data[600] = {};
 	struct cpg_wire_part part = { .guarantee = 2, .flags = CPG_WIRE_PART_LAST };
 	struct cpg_wire_mcast mcast_head = { .guarantee = 4 };
 
@@ -410,11 +410,11 @@ START_TEST(garbage_of_clients_is_refused)
 	world_settle(world);
 	a = world_open(world, 0, 10);
 	ck_assert_int_eq(join(world, a, "g"), CS_OK);
-	ck_assert_int_lt(world_record(world, a, 77, data, 8, NULL, 0), 0);
-	ck_assert_int_lt(world_record(world, a, CPG_RECORD_MCAST, data, 7, NULL, 0), 0);
+	ck_assert_int_lt(world_record(world, a, 77, data, 8, nullptr, 0), 0);
+	ck_assert_int_lt(world_record(world, a, CPG_RECORD_MCAST, data, 7, nullptr, 0), 0);
 	ck_assert_int_lt(world_record(world, a, CPG_RECORD_MCAST, &mcast_head, 8, "x", 1), 0);
-	ck_assert_int_lt(world_record(world, a, CPG_RECORD_PART, data, 15, NULL, 0), 0);
-	ck_assert_int_lt(world_record(world, a, CPG_RECORD_PART, &part, 16, NULL, 0), 0);
+	ck_assert_int_lt(world_record(world, a, CPG_RECORD_PART, data, 15, nullptr, 0), 0);
+	ck_assert_int_lt(world_record(world, a, CPG_RECORD_PART, &part, 16, nullptr, 0), 0);
 	part = (struct cpg_wire_part) { .guarantee = 2, .total_bytes = 3 };
 	ck_assert_int_lt(world_record(world, a, CPG_RECORD_PART, &part, 16, "four", 4), 0);
 	for (uint32_t function = 0; function < 12; function++) {
@@ -566,7 +566,7 @@ START_TEST(iteration_pages)
 	struct world *world = world_new(1, 1);
 	struct cpg_wire_iterate ask = { .type = CPG_ITERATION_ALL };
 	struct cpg_wire_page page;
-	struct cpg_wire_entry last = { 0 };
+	struct cpg_wire_entry last = {};
 	struct world_conn *conn[40];
 	uint32_t count = 0, names = 0;
 

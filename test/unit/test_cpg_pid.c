@@ -77,7 +77,7 @@ pid_free(void)
 	if (pid == 0)
 		_exit(0);
 	ck_assert_int_gt(pid, 0);
-	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
+	ck_assert_int_eq(waitpid(pid, nullptr, 0), pid);
 	return (uint32_t) pid;
 }
 

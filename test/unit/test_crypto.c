@@ -35,7 +35,7 @@ node_new(uint32_t node_id, uint8_t key_byte, enum crypto_cipher cipher)
 	struct crypto_config config = {
 		.cipher = cipher, .key = key, .key_len = sizeof key, .node_id = node_id,
 	};
-	struct crypto *crypto = NULL;
+	struct crypto *crypto = nullptr;
 
 	memset(key, key_byte, sizeof key);
 	ck_assert_int_eq(crypto_new(&config, &crypto), 0);
@@ -287,7 +287,7 @@ END_TEST
 static struct sender *
 session_add(struct senders *senders, struct cipher *cipher, uint32_t number, uint64_t now_ns)
 {
-	uint8_t session[CRYPTO_SESSION_BYTES] = { 0 };
+	uint8_t session[CRYPTO_SESSION_BYTES] = {};
 	struct cipher_key *key;
 	struct sender *sender;
 
@@ -323,7 +323,7 @@ START_TEST(silent_sessions_keep_no_window)
 		ck_assert(sender_is_new(silent, 2) || now_ns >= SENDERS_SILENCE_NS);
 	}
 	for (size_t i = 0; i < SENDERS_MAX; i++)
-		windows += senders.sender[i].seen != NULL;
+		windows += senders.sender[i].seen != nullptr;
 	ck_assert_uint_le(windows, 1 + 20);
 	/* The silent session goes on without a question, and none of its frames counts twice. */
 	ck_assert(senders_find(&senders, silent->session) == silent && silent->proven);

@@ -30,7 +30,7 @@ test_dscp_socket(struct net_address *address)
 static inline int
 test_dscp_next(int fd)
 {
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
 	struct msghdr header = { .msg_control = control, .msg_controllen = sizeof control };
 	struct pollfd look = { .fd = fd, .events = POLLIN };
 	const struct cmsghdr *cmsg;

@@ -82,7 +82,7 @@ events_read(struct fplay_file *file, struct result *result)
 static struct result
 play(const void *data, size_t len)
 {
-	struct result result = { 0 };
+	struct result result = {};
 	struct fplay_file *file;
 	const char *why;
 	FILE *said;
@@ -288,7 +288,7 @@ damage_check(size_t ring, size_t first, size_t count, int byte, uint64_t events_
 	result = play(copy, made.len);
 	ck_assert_uint_eq(result.events, good.events - events_lost);
 	(void) snprintf(said, sizeof said, " %zu records are damaged", count);
-	ck_assert_msg(strstr(result.said, said) != NULL, "%s: %s", said, result.said);
+	ck_assert_msg(strstr(result.said, said) != nullptr, "%s: %s", said, result.said);
 }
 
 START_TEST(damaged_records_are_left_out_and_counted)
@@ -330,8 +330,8 @@ END_TEST
 START_TEST(random_damage)
 {
 	const char *wanted = getenv("FPLAY_SEEDS"), *from = getenv("FPLAY_FIRST");
-	const unsigned long first = from != NULL ? strtoul(from, NULL, 10) : 1;
-	unsigned long seeds = wanted != NULL ? strtoul(wanted, NULL, 10) : SEEDS;
+	const unsigned long first = from != nullptr ? strtoul(from, nullptr, 10) : 1;
+	unsigned long seeds = wanted != nullptr ? strtoul(wanted, nullptr, 10) : SEEDS;
 	const size_t tables = ((const struct cs_record_head *) (const void *) made.data)->rings_at;
 
 	for (unsigned long seed = first; seed < first + seeds; seed++) {
@@ -375,7 +375,7 @@ main(void)
 	(void) snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
 	made = recordmake_begin(3, FILE_BYTES);
 	copy = malloc(made.len);
-	if (copy == NULL)
+	if (copy == nullptr)
 		return EXIT_FAILURE;
 	recordmake_traffic(20000);
 	recorder_log(5, "MAIN", "main.c", 1, "main", "the \x1b[1mend");

@@ -36,7 +36,7 @@ why_has(const char *text)
 	char wanted[sizeof path + 100];
 
 	(void) snprintf(wanted, sizeof wanted, "%s%s", text, path);
-	ck_assert_msg(strstr(why, wanted) != NULL, "'%s' lacks '%s'", why, wanted);
+	ck_assert_msg(strstr(why, wanted) != nullptr, "'%s' lacks '%s'", why, wanted);
 }
 
 START_TEST(sizes)

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -217,12 +216,12 @@ START_TEST(page_of_a_released_daemon_is_read)
 		(void) dup2(never[0], LASTWORD_FD_DAEMON);
 		(void) dup2(never[0], LASTWORD_FD_BELL);
 		(void) dup2(fd, LASTWORD_FD_PAGE);
-		(void) execl("./" LASTWORD_NAME, LASTWORD_NAME, LASTWORD_ARGUMENT, NULL);
+		(void) execl("./" LASTWORD_NAME, LASTWORD_NAME, LASTWORD_ARGUMENT, nullptr);
 		_exit(1);
 	}
 	expect_message(node[0], "old");
 	expect_message(node[1], "old");
-	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
+	ck_assert_int_eq(waitpid(pid, nullptr, 0), pid);
 }
 END_TEST
 
@@ -349,14 +348,14 @@ own_child(void)
 	pid_t child = 0;
 
 	ck_assert_ptr_nonnull(processes);
-	for (struct dirent *entry; child == 0 && (entry = readdir(processes)) != NULL;) {
+	for (struct dirent *entry; child == 0 && (entry = readdir(processes)) != nullptr;) {
 		char path[300];
 		int pid, parent;
 		FILE *file;
 
 		(void) snprintf(path, sizeof path, "/proc/%s/stat", entry->d_name);
 		file = fopen(path, "r");	/* fails if this is no process or it has ended */
-		if (file == NULL)
+		if (file == nullptr)
 			continue;
 		if (fscanf(file, "%d (%*[^)]) %*c %d", &pid, &parent) == 2 && parent == getpid())
 			child = (pid_t) pid;
@@ -375,7 +374,7 @@ kill_and_renew(struct last_words *words)
 	if (r != 0 || watcher == 0 || kill(watcher, SIGKILL) < 0)
 		return 0;
 	for (int i = 0; i < WAIT_MS && r == 0; i++) {
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 		r = last_words_renew(words);
 	}
 	return r;
@@ -403,7 +402,7 @@ replaces_reaped_watcher(struct last_words *words)
 {
 	leave(words, "though reaped by another", NODES);
 	daemon_seconds += 3;
-	if (kill(own_child(), SIGKILL) < 0 || wait(NULL) <= 0 || last_words_renew(words) != 1)
+	if (kill(own_child(), SIGKILL) < 0 || wait(nullptr) <= 0 || last_words_renew(words) != 1)
 		_exit(1);
 }
 
@@ -422,7 +421,7 @@ continues_after_sending(struct last_words *words)
 	daemon_seconds += 3;
 	last_words_now();
 	for (int i = 0; i < SILENCE_MS; i++) {
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 		if (last_words_renew(words) != 0)
 			_exit(1);
 	}
@@ -467,7 +466,7 @@ START_TEST(watcher_has_its_own_name)
 		ck_assert_ptr_nonnull(file);
 		ck_assert_ptr_nonnull(fgets(line, sizeof line, file));
 		(void) fclose(file);
-		(void) poll(NULL, 0, 1);
+		(void) poll(nullptr, 0, 1);
 	}
 	ck_assert_str_eq(line, "lastword\n");
 	(void) last_words_free(words);

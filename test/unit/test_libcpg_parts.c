@@ -30,17 +30,14 @@ session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_fl
 }
 
 bool
-cpg_is_joined(struct cpg *joined)
+cpg_is_joined(struct cpg *)
 {
-	(void) joined;
 	return true;
 }
 
 bool
-client_handle_closed(struct client_handles *handles, uint64_t handle)
+client_handle_closed(struct client_handles *, uint64_t)
 {
-	(void) handles;
-	(void) handle;
 	return false;
 }
 
@@ -51,16 +48,14 @@ client_fork_count(void)
 }
 
 bool
-client_fd_is_ready(struct client *client)
+client_fd_is_ready(struct client *)
 {
-	(void) client;
 	return next.function != 0;
 }
 
 cs_error_t
-client_next(struct client *client, int timeout_ms, struct client_record *ret_record)
+client_next(struct client *, int timeout_ms, struct client_record *ret_record)
 {
-	(void) client;
 	ck_assert_int_eq(timeout_ms, 0);
 	if (hung_up)
 		return CS_ERR_LIBRARY;
@@ -72,26 +67,22 @@ client_next(struct client *client, int timeout_ms, struct client_record *ret_rec
 }
 
 void
-client_done(struct client *client)
+client_done(struct client *)
 {
-	(void) client;
 }
 
 void
-client_interrupt(struct client *client)
+client_interrupt(struct client *)
 {
-	(void) client;
 	hung_up = true;
 }
 
 /* --- tests --------------------------------------------------------------------------------- */
 
 static void
-on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
+on_deliver(cpg_handle_t, const struct cpg_name *, uint32_t node_id, uint32_t pid,
     void *msg, size_t len)
 {
-	(void) handle;
-	(void) group;
 	ck_assert(node_id == SENDER_NODE && pid == SENDER_PID && len < sizeof delivered);
 	memcpy(delivered, msg, len);
 	delivered[len] = '\0';
@@ -101,7 +92,7 @@ on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, 
 static const char *
 part(uint32_t flags, uint32_t total, const char *text)
 {
-	static _Alignas(8) uint8_t data[128];
+	static alignas(8) uint8_t data[128];
 	struct cpg_wire_deliver_part head = { .node_id = SENDER_NODE, .pid = SENDER_PID,
 	    .flags = flags, .total_bytes = total };
 
@@ -165,7 +156,7 @@ main(void)
 	SRunner *runner = srunner_create(suite);
 	int failed;
 
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, nullptr);
 	tcase_add_test(tc, complete_messages_are_delivered);
 	tcase_add_test(tc, short_messages_are_dropped);
 	tcase_add_test(tc, long_messages_are_dropped);

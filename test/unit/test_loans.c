@@ -24,9 +24,8 @@ counted_alloc(size_t bytes)
 }
 
 static void
-counted_free(void *data, size_t bytes)
+counted_free(void *data, size_t)
 {
-	(void) bytes;
 	snapshot_count--;
 	free(data);
 }
@@ -96,7 +95,7 @@ piece_ask(uint64_t tool, uint64_t piece)
 static uint64_t
 backup_begin(uint64_t tool)
 {
-	ck_assert_int_eq(core_submit(&core, "x", 1, NEVER, NULL), CS_OK);
+	ck_assert_int_eq(core_submit(&core, "x", 1, NEVER, nullptr), CS_OK);
 	for (int i = 0; i < 4; i++) {
 		time_pass(50);
 		if (piece_ask(tool, 0) == CS_OK)

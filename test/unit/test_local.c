@@ -67,8 +67,8 @@ node_add(uint64_t node_id, const char *name, uint16_t port, const char *resolved
 	node->node_id = node_id;
 	node->port = port;
 	(void) snprintf(node->address[0], sizeof node->address[0], "%s", name);
-	(void) snprintf(list, sizeof list, "%s", resolved == NULL ? name : resolved);
-	while ((word = strsep(&at, " ")) != NULL) {
+	(void) snprintf(list, sizeof list, "%s", resolved == nullptr ? name : resolved);
+	while ((word = strsep(&at, " ")) != nullptr) {
 		if (*word != '\0')
 			ck_assert(resolve_numeric(word, CONFIG_IP_64,
 			    &answer->address[answer->count++]));
@@ -100,8 +100,8 @@ peer_text(size_t index)
 
 START_TEST(by_address)
 {
-	node_add(1, "10.1.0.4", 5405, NULL);
-	node_add(2, "10.1.0.5", 5406, NULL);
+	node_add(1, "10.1.0.4", 5405, nullptr);
+	node_add(2, "10.1.0.5", 5406, nullptr);
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(why, "");
 	ck_assert_uint_eq(found.node_id, 2);
@@ -118,7 +118,7 @@ END_TEST
 START_TEST(not_in_the_list)
 {
 	/* An address in the same network is not enough, except on a loopback interface. */
-	node_add(1, "10.1.0.4", 5405, NULL);
+	node_add(1, "10.1.0.4", 5405, nullptr);
 	ck_assert_int_eq(find(), -EAGAIN);
 	node_add(2, "a-name", 5405, "");
 	ck_assert_int_eq(find(), -EAGAIN);
@@ -126,7 +126,7 @@ START_TEST(not_in_the_list)
 	    "and not all of its names resolve; looked for: 10.1.0.4 (node 1), a-name = ? (node 2); "
 	    "this machine has: 10.1.0.5, 127.0.0.1, ::1; correct this node's ring0_addr and "
 	    "restart, or bring its interface up");
-	node_add(3, "127.0.0.1", 5405, NULL);
+	node_add(3, "127.0.0.1", 5405, nullptr);
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_ptr_nonnull(strstr(why, "; '127.0.0.1' is a loopback address: write one that the "
 	    "other nodes can reach"));
@@ -147,8 +147,8 @@ END_TEST
 
 START_TEST(several_on_loopback)
 {
-	node_add(1, "127.0.0.1", 5405, NULL);
-	node_add(2, "127.0.0.9", 5406, NULL);
+	node_add(1, "127.0.0.1", 5405, nullptr);
+	node_add(2, "127.0.0.9", 5406, nullptr);
 	ck_assert_int_eq(find(), 0);
 	ck_assert_uint_eq(found.node_id, 1);	/* the interface lists only that address */
 	ours_add("lo", "127.0.0.9", 8);
@@ -176,8 +176,8 @@ END_TEST
 
 START_TEST(named_but_elsewhere)
 {
-	node_add(1, "10.1.0.5", 5405, NULL);
-	node_add(2, "10.1.0.9", 5405, NULL);
+	node_add(1, "10.1.0.5", 5405, nullptr);
+	node_add(2, "10.1.0.9", 5405, nullptr);
 	config.node_id = 2;
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_ptr_nonnull(strstr(why, "(node 2); this machine has: 10.1.0.5, 127.0.0.1, ::1; "
@@ -272,8 +272,8 @@ START_TEST(the_name_of_the_node_counts_too)
 {
 	called("alpha");
 	ours_add("eth0", "10.1.0.6", 16);	/* an alias that belongs to the other node */
-	node_add(1, "10.1.0.6", 5405, NULL);
-	node_add(2, "10.1.0.5", 5405, NULL);
+	node_add(1, "10.1.0.6", 5405, nullptr);
+	node_add(2, "10.1.0.5", 5405, nullptr);
 	ck_assert_int_eq(find(), -EINVAL);
 	(void) snprintf(config.nodes[1].name, sizeof config.nodes[1].name, "alpha");
 	ck_assert_int_eq(find(), 0);
@@ -384,7 +384,7 @@ END_TEST
 
 START_TEST(no_family_in_common)
 {
-	node_add(1, "10.1.0.5", 5405, NULL);
+	node_add(1, "10.1.0.5", 5405, nullptr);
 	node_add(2, "beta", 5405, "fd00::6");
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_str_eq(why, "our address '10.1.0.5' (node 1) is of another family than those of "
@@ -410,7 +410,7 @@ END_TEST
 
 START_TEST(group_of_another_family)
 {
-	node_add(1, "10.1.0.5", 5405, NULL);
+	node_add(1, "10.1.0.5", 5405, nullptr);
 	ck_assert_int_eq(find(), 0);
 	(void) snprintf(config.link[0].multicast, sizeof config.link[0].multicast, "ff15::1");
 	ck_assert(!why_group(why, &config, &found));	/* nothing is sent to the group */
@@ -426,7 +426,7 @@ END_TEST
 
 START_TEST(two_nodes_with_one_address)
 {
-	node_add(1, "10.1.0.5", 5405, NULL);
+	node_add(1, "10.1.0.5", 5405, nullptr);
 	node_add(2, "beta", 5405, "10.1.0.6");
 	node_add(3, "gamma", 5405, "10.1.0.6");
 	ck_assert_int_eq(find(), 0);
@@ -574,9 +574,9 @@ END_TEST
 /* Every machine has a loopback address, so one that only some nodes have says nothing. */
 START_TEST(loopback_link_names_nobody)
 {
-	node_add(1, "10.9.0.1", 5405, NULL);
+	node_add(1, "10.9.0.1", 5405, nullptr);
 	further_add("127.0.0.1");
-	node_add(2, "10.9.0.2", 5405, NULL);
+	node_add(2, "10.9.0.2", 5405, nullptr);
 	ck_assert_int_eq(find(), -EAGAIN);
 }
 END_TEST
@@ -675,7 +675,7 @@ main(void)
 	tcase_add_test(tc, loopback_link_names_nobody);
 	tcase_add_test(tc, networks_of_two_links);
 	suite_add_tcase(suite, tc);
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, nullptr);
 	tcase_add_test(tc, by_address);
 	tcase_add_test(tc, all_signs_must_agree);
 	tcase_add_test(tc, address_of_any_link_beats_the_host_name);

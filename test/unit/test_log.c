@@ -91,25 +91,25 @@ writer(void *argument)
 
 	for (unsigned int i = 0; i < LINES_EACH; i++)
 		(void) put(*number * LINES_EACH + i, "text");
-	return NULL;
+	return nullptr;
 }
 
 /* Each line arrives once and in the order of its writer, or it was counted as lost. */
 START_TEST(threads_write_side_by_side)
 {
-	unsigned int number[WRITERS], next[WRITERS] = { 0 }, seen = 0, lost = 0;
+	unsigned int number[WRITERS], next[WRITERS] = {}, seen = 0, lost = 0;
 	pthread_t thread[WRITERS];
 
 	log_queue_init(&queue);
 	for (unsigned int i = 0; i < WRITERS; i++) {
 		number[i] = i;
-		ck_assert_int_eq(pthread_create(&thread[i], NULL, writer, &number[i]), 0);
+		ck_assert_int_eq(pthread_create(&thread[i], nullptr, writer, &number[i]), 0);
 	}
 	while (seen + lost < WRITERS * LINES_EACH) {
 		const struct log_record *record = log_queue_first(&queue);
 		unsigned int from;
 
-		if (record == NULL) {
+		if (record == nullptr) {
 			lost += log_queue_lost(&queue);
 			continue;
 		}
@@ -125,7 +125,7 @@ START_TEST(threads_write_side_by_side)
 	ck_assert_uint_eq(seen + lost, WRITERS * LINES_EACH);
 	ck_assert_uint_gt(seen, 0);
 	for (unsigned int i = 0; i < WRITERS; i++)
-		ck_assert_int_eq(pthread_join(thread[i], NULL), 0);
+		ck_assert_int_eq(pthread_join(thread[i], nullptr), 0);
 	ck_assert_ptr_null(log_queue_first(&queue));
 }
 END_TEST
@@ -176,10 +176,10 @@ config_fill(bool to_stderr, const char *logfile)
 {
 	memset(&config, 0, sizeof config);
 	config.log.to_stderr = to_stderr;
-	config.log.to_logfile = logfile != NULL;
+	config.log.to_logfile = logfile != nullptr;
 	config.log.logfile_priority = LOG_INFO;
 	config.log.syslog_facility = 3;
-	if (logfile != NULL)
+	if (logfile != nullptr)
 		(void) snprintf(config.log.logfile, sizeof config.log.logfile, "%s", logfile);
 }
 
@@ -190,12 +190,12 @@ file_has(const char *path, const char *text)
 	FILE *file = fopen(path, "re");
 	size_t len;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return false;
 	len = fread(content, 1, sizeof content - 1, file);
 	content[len] = '\0';
 	(void) fclose(file);
-	return strstr(content, text) != NULL;
+	return strstr(content, text) != nullptr;
 }
 
 static bool
@@ -361,7 +361,7 @@ START_TEST(unread_pipe_blocks_nothing)
 		len = read(ends[0], text, sizeof text - 1);
 		ck_assert_int_gt(len, 0);
 		text[len] = '\0';
-	} while (strstr(text, " lines of the log are missing here") == NULL);
+	} while (strstr(text, " lines of the log are missing here") == nullptr);
 	for (unsigned int i = 1; i <= MANY_LINES; i++)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "line %u is long enough to fill a pipe", i);
 	(void) clock_gettime(CLOCK_MONOTONIC, &before);

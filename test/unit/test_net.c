@@ -17,7 +17,7 @@
 struct net_address
 test_address(const char *ip, uint16_t port)
 {
-	struct net_address address = { 0 };
+	struct net_address address = {};
 
 	if (inet_pton(AF_INET, ip, &address.sa.v4.sin_addr) == 1) {
 		address.sa.v4.sin_family = AF_INET;
@@ -80,7 +80,7 @@ test_network_new(void)
 {
 	const char *fork_mode = getenv("CK_FORK");
 
-	if (fork_mode != NULL && strcmp(fork_mode, "no") == 0)
+	if (fork_mode != nullptr && strcmp(fork_mode, "no") == 0)
 		return false;
 	if (unshare(CLONE_NEWNET) < 0)
 		return false;
@@ -101,11 +101,10 @@ test_options(const char *ip)
 }
 
 static void
-on_notice(void *host, enum net_notice notice, const char *text, uint32_t frame_bytes_max)
+on_notice(void *host, enum net_notice notice, const char *text, uint32_t)
 {
 	struct test_node *node = host;
 
-	(void) frame_bytes_max;
 	ck_assert_ptr_nonnull(text);
 	if (notice != NET_PORT_NO_ROUTE)
 		return;
@@ -116,7 +115,7 @@ on_notice(void *host, enum net_notice notice, const char *text, uint32_t frame_b
 static int
 thread_start(pthread_t *ret_thread, void *(*run)(void *), void *argument)
 {
-	return -pthread_create(ret_thread, NULL, run, argument);
+	return -pthread_create(ret_thread, nullptr, run, argument);
 }
 
 struct test_node *
@@ -151,7 +150,7 @@ test_node_try(uint32_t id, const struct test_options *options, int *ret_error)
 	*ret_error = net_new(&config, &node->net);
 	if (*ret_error < 0) {
 		free(node);
-		return NULL;
+		return nullptr;
 	}
 	ck_assert_uint_ge(net_fds(node->net, fds), 1);
 	ck_assert_int_eq(getsockname(fds[0], &node->address.sa.any, &len), 0);
@@ -165,17 +164,17 @@ test_node_new(uint32_t id, const struct test_options *options)
 	int r;
 	struct test_node *node = test_node_try(id, options, &r);
 
-	ck_assert_msg(node != NULL, "net_new: %s", strerror(-r));
+	ck_assert_msg(node != nullptr, "net_new: %s", strerror(-r));
 	return node;
 }
 
 struct test_node *
 test_node_free(struct test_node *node)
 {
-	if (node != NULL)
+	if (node != nullptr)
 		node->net = net_free(node->net);
 	free(node);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -229,7 +228,7 @@ on_receive(void *host, const uint8_t *data, size_t len, const struct net_address
 	node->hash[node->count] = test_hash(data, len);
 	node->source[node->count] = *source;
 	node->count++;
-	if (node->reply != NULL)
+	if (node->reply != nullptr)
 		net_reply(node->net, source, node->reply, node->reply_len);
 }
 
@@ -286,9 +285,9 @@ malloc_cache_disable(char **argv)
 	static const char setting[] = "glibc.malloc.tcache_count=0";
 	const char *tunables = getenv("GLIBC_TUNABLES");
 
-	if (tunables != NULL && strcmp(tunables, setting) == 0)
+	if (tunables != nullptr && strcmp(tunables, setting) == 0)
 		return;
-	if (getenv("LD_PRELOAD") != NULL)	/* Valgrind has its own allocator. */
+	if (getenv("LD_PRELOAD") != nullptr)	/* Valgrind has its own allocator. */
 		return;
 	if (setenv("GLIBC_TUNABLES", setting, 1) == 0)
 		(void) execv(argv[0], argv);

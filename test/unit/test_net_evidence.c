@@ -92,7 +92,7 @@ START_TEST(evidence_wakes_a_poller)
 	test_introduce(a, b);
 	b->net = net_free(b->net);
 	test_send(a, b, frame, 100);
-	net_flush(a->net, NULL, NULL);	/* so that only the receive call can report it */
+	net_flush(a->net, nullptr, nullptr);	/* so that only the receive call can report it */
 	/* This receives only after poll() has reported an event. */
 	while (a->refused_count == 0 && test_now_ns() < end_ns)
 		test_drain(a, 1, 10);

@@ -101,7 +101,7 @@ fabric_break(void)
 {
 	(void) pthread_mutex_lock(&lock);
 	for (size_t i = 0; i < PORTS_MAX; i++) {
-		if (ports[i] == NULL)
+		if (ports[i] == nullptr)
 			continue;
 		ports[i]->news = VERBS_LOST;
 		event_set(ports[i]->news_fd);
@@ -112,9 +112,8 @@ fabric_break(void)
 /* --- the module --- */
 
 static uint32_t
-fake_frame_bytes_max(const struct net_address *local, char why[VERBS_WHY_MAX])
+fake_frame_bytes_max(const struct net_address *, char why[VERBS_WHY_MAX])
 {
-	(void) local;
 	why[0] = '\0';
 	return fabric_get().frame_bytes_max;
 }
@@ -125,9 +124,9 @@ fake_open(const struct verbs_config *config, struct verbs_port **ret_port, char 
 	struct verbs_port *port = calloc(1, sizeof *port);
 	size_t at = 0;
 
-	cs_assert(port != NULL);
+	cs_assert(port != nullptr);
 	(void) pthread_mutex_lock(&lock);
-	while (at < PORTS_MAX && ports[at] != NULL)
+	while (at < PORTS_MAX && ports[at] != nullptr)
 		at++;
 	if (fabric.absent || at == PORTS_MAX) {
 		(void) pthread_mutex_unlock(&lock);
@@ -143,7 +142,7 @@ fake_open(const struct verbs_config *config, struct verbs_port **ret_port, char 
 	port->session = config->session;
 	port->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 	port->news_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-	port->news = fabric.failing ? VERBS_LOST : config->group == NULL ? VERBS_NOTHING
+	port->news = fabric.failing ? VERBS_LOST : config->group == nullptr ? VERBS_NOTHING
 	    : fabric.alone ? VERBS_ALONE : VERBS_JOINED;
 	ports[at] = port;
 	(void) pthread_mutex_unlock(&lock);
@@ -157,7 +156,7 @@ fake_close(struct verbs_port *port)
 	(void) pthread_mutex_lock(&lock);
 	for (size_t i = 0; i < PORTS_MAX; i++)
 		if (ports[i] == port)
-			ports[i] = NULL;
+			ports[i] = nullptr;
 	fabric.ports--;
 	(void) pthread_mutex_unlock(&lock);
 	for (size_t i = 0; i < port->count; i++)
@@ -179,7 +178,7 @@ route_new(uint32_t queue_pair)
 {
 	struct verbs_route *route = malloc(sizeof *route);
 
-	cs_assert(route != NULL);
+	cs_assert(route != nullptr);
 	route->queue_pair = queue_pair;
 	(void) pthread_mutex_lock(&lock);
 	fabric.routes++;
@@ -211,16 +210,15 @@ fake_join(struct verbs_port *port)
 }
 
 static struct verbs_route *
-fake_route(struct verbs_port *port, const struct verbs_place *to)
+fake_route(struct verbs_port *, const struct verbs_place *to)
 {
-	(void) port;
 	(void) pthread_mutex_lock(&lock);
 	fabric.routes_ordered++;
 	(void) pthread_mutex_unlock(&lock);
 	if (!fabric_get().no_routes)
 		return route_new(to->queue_pair);
 	errno = EHOSTUNREACH;
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -234,9 +232,8 @@ fake_info(const struct verbs_port *port, struct verbs_info *ret_info)
 }
 
 static void
-fake_route_free(struct verbs_port *port, struct verbs_route *route)
+fake_route_free(struct verbs_port *, struct verbs_route *route)
 {
-	(void) port;
 	free(route);
 	(void) pthread_mutex_lock(&lock);
 	fabric.routes--;
@@ -252,7 +249,7 @@ deliver(struct verbs_port *to, uint64_t session, const uint8_t *data, size_t len
 	    || len > to->frame_bytes_max)
 		return;
 	frame = malloc(sizeof *frame + len);
-	cs_assert(frame != NULL);
+	cs_assert(frame != nullptr);
 	frame->session = session;
 	frame->len = len;
 	memcpy(frame->data, data, len);
@@ -269,7 +266,7 @@ fake_send(struct verbs_port *port, struct verbs_route *const *routes, size_t cou
 	for (size_t i = 0; i < count; i++) {
 		fabric.requests += !iba_greeting_is(data, len);
 		for (size_t k = 0; k < PORTS_MAX; k++)
-			if (ports[k] != NULL && (routes[i]->queue_pair == GROUP
+			if (ports[k] != nullptr && (routes[i]->queue_pair == GROUP
 			    ? !fabric.group_deaf
 			    : routes[i]->queue_pair == ports[k]->queue_pair
 			    && routes[i]->next_hop == fabric.next_hop))
@@ -291,7 +288,7 @@ fake_receive(struct verbs_port *port, size_t budget, verbs_receive_fn receive, v
 	size_t taken = 0;
 
 	while (taken < budget) {
-		struct frame *frame = NULL;
+		struct frame *frame = nullptr;
 
 		(void) pthread_mutex_lock(&lock);
 		if (port->count > 0) {
@@ -300,7 +297,7 @@ fake_receive(struct verbs_port *port, size_t budget, verbs_receive_fn receive, v
 			memmove(port->queue, port->queue + 1, port->count * sizeof frame);
 		}
 		(void) pthread_mutex_unlock(&lock);
-		if (frame == NULL)
+		if (frame == nullptr)
 			break;
 		receive(host, frame->session, frame->data, frame->len);
 		free(frame);

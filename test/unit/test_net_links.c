@@ -36,11 +36,10 @@ static const uint8_t bytes[1000];
 static const uint32_t others[] = { 2, 3, 4 };
 
 static void
-on_receive(void *host, const uint8_t *data, size_t len, const struct net_address *source)
+on_receive(void *host, const uint8_t *data, size_t len, const struct net_address *)
 {
 	struct end *end = host;
 
-	(void) source;
 	ck_assert_uint_eq(len, sizeof bytes);
 	ck_assert_mem_eq(data, bytes, len);
 	end->count++;
@@ -63,7 +62,7 @@ node_open(uint32_t id, uint32_t link)
 static void
 node_close(uint32_t id, uint32_t link)
 {
-	const struct net_config closed = { 0 };
+	const struct net_config closed = {};
 
 	ck_assert_int_eq(links_set(node[id].links, link, &closed), 0);
 	ck_assert_ptr_null(links_net(node[id].links, link));
@@ -148,7 +147,7 @@ end_read(uint32_t id, uint32_t link)
 	struct net *net = links_net(node[id].links, link);
 	struct end *end = &node[id].end[link];
 	int fds[NET_FDS_MAX];
-	size_t count = net == NULL ? 0 : net_fds(net, fds);
+	size_t count = net == nullptr ? 0 : net_fds(net, fds);
 	bool any = false;
 
 	for (size_t i = 0; i < count; i++) {

@@ -55,7 +55,7 @@ group_nodes_new(const struct group_case *test, struct test_node **node)
 	options.group = test_address(test->group, free_port(test->local));
 	for (size_t i = 0; i < NODES; i++) {
 		node[i] = test_node_try((uint32_t) i + 1, &options, &r);
-		ck_assert_msg(node[i] != NULL, "%s: %s", test->name, strerror(-r));
+		ck_assert_msg(node[i] != nullptr, "%s: %s", test->name, strerror(-r));
 	}
 	for (size_t i = 0; i < NODES; i++) {
 		for (size_t k = i + 1; k < NODES; k++)
@@ -123,7 +123,7 @@ START_TEST(unknown_addresses_are_reached)
 		return;
 	frame = test_frame(1, 300);
 	net_peer_remove(node[0]->net, 2);
-	net_send(node[0]->net, NULL, 0, frame, 300);
+	net_send(node[0]->net, nullptr, 0, frame, 300);
 	test_flush(node[0]);
 	test_drain(node[1], 1, 500);
 	test_drain(node[2], 1, 500);
@@ -166,9 +166,9 @@ START_TEST(ignored_node_gets_no_multicast)
 	frame = test_frame(1, 300);
 	net_ignore(node[0]->net, &others[0], 1);
 	net_send(node[0]->net, others, 2, frame, 300);
-	net_send(node[0]->net, NULL, 0, frame, 300);
+	net_send(node[0]->net, nullptr, 0, frame, 300);
 	test_flush(node[0]);
-	net_send(node[1]->net, NULL, 0, frame, 200);
+	net_send(node[1]->net, nullptr, 0, frame, 200);
 	test_flush(node[1]);
 	test_drain(node[2], 3, 500);
 	test_drain(node[1], 1, 50);
@@ -177,7 +177,7 @@ START_TEST(ignored_node_gets_no_multicast)
 	ck_assert_uint_eq(node[1]->count, 0);
 	ck_assert_uint_eq(node[0]->count, 0);
 	ck_assert_uint_eq(net_stats(node[0]->net)->rx_ignored, 1);
-	net_ignore(node[0]->net, NULL, 0);
+	net_ignore(node[0]->net, nullptr, 0);
 	net_send(node[0]->net, others, 2, frame, 300);
 	test_flush(node[0]);
 	test_drain(node[1], 1, 500);

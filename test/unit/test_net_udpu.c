@@ -38,7 +38,7 @@ burst_free(struct burst *burst)
 	for (size_t i = 0; i < burst->count; i++)
 		free(burst->data[i]);
 	free(burst);
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -270,7 +270,7 @@ START_TEST(ignored_peers_are_cut_off_both_ways)
 	ck_assert_uint_eq(b->count, 0);
 	ck_assert_uint_eq(net_stats(a->net)->rx_ignored, 10);
 
-	net_ignore(a->net, NULL, 0);
+	net_ignore(a->net, nullptr, 0);
 	ck_assert(!net_ignores(a->net, 2));
 	test_send(b, a, frame, 500);
 	test_flush(b);
@@ -299,9 +299,9 @@ START_TEST(unnamed_means_everybody)
 	test_introduce(a, b);
 	test_introduce(a, c);
 	ck_assert_int_eq(net_peer_set(a->net, &unknown), 0);
-	net_send(a->net, NULL, 0, frame, 100);
+	net_send(a->net, nullptr, 0, frame, 100);
 	net_ignore(a->net, &b->id, 1);
-	net_send(a->net, NULL, 0, frame, 100);
+	net_send(a->net, nullptr, 0, frame, 100);
 	test_flush(a);
 	test_drain(c, 2, 500);
 	test_drain(b, 2, 50);
@@ -454,7 +454,7 @@ START_TEST(peers_are_found)
 	struct test_options options = test_options("127.0.0.1");
 	struct test_node *a = test_node_new(1, &options);
 	/* indexed by node id; 0 means that this node is not a peer */
-	uint16_t port[200] = { 0 };
+	uint16_t port[200] = {};
 	struct prng prng = { .state = 3 };
 	size_t count = 0;
 

@@ -50,9 +50,8 @@ answer_set(size_t index, const char *address)
 }
 
 static bool
-is_alone(void *host)
+is_alone(void *)
 {
-	(void) host;
 	return false;
 }
 
@@ -102,7 +101,7 @@ setup(void)
 static int
 check(void)
 {
-	const struct start_lookups lookups = { NULL, own, own[0].count > 0 };
+	const struct start_lookups lookups = { nullptr, own, own[0].count > 0 };
 
 	return start_nodes_check(&start, &next, &lookups, &line, why);
 }
@@ -164,7 +163,7 @@ refused(unsigned int at, const char *reason)
 {
 	ck_assert_int_eq(check(), -EINVAL);
 	ck_assert_uint_eq(line, at);
-	ck_assert_msg(strstr(why, reason) != NULL, "%s", why);
+	ck_assert_msg(strstr(why, reason) != nullptr, "%s", why);
 }
 
 /* Whether that refuses the reload depends on the members; see test/cluster/moves.test. */
@@ -175,7 +174,7 @@ is_down(uint32_t link, const char *reason)
 
 	ck_assert_int_eq(check(), 0);
 	ck_assert_uint_eq(planned->count, 0);
-	ck_assert_msg(strstr(planned->why, reason) != NULL, "%s", planned->why);
+	ck_assert_msg(strstr(planned->why, reason) != nullptr, "%s", planned->why);
 }
 
 START_TEST(impossible_changes)
@@ -339,7 +338,7 @@ main(void)
 	SRunner *runner = srunner_create(suite);
 	int failed;
 
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, nullptr);
 	tcase_add_test(tc, nodes_come_and_go);
 	tcase_add_test(tc, own_node_is_removed);
 	tcase_add_test(tc, impossible_changes);

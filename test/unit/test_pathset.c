@@ -41,7 +41,7 @@ carry(size_t from, struct net_path path)
 {
 	struct pathset_entry *entry = pathset_find(&sets[!from], &path);
 
-	if (entry == NULL || (open_paths >> path.local.sa.v4.sin_port & 1) == 0)
+	if (entry == nullptr || (open_paths >> path.local.sa.v4.sin_port & 1) == 0)
 		return false;
 	if (prng_below(&prng, 20) != 0)
 		(void) pathset_hear(&sets[!from], entry, are_members, now_ns);
@@ -105,7 +105,7 @@ apply(size_t node, unsigned int number)
 	const struct net_path path = path_of(number);
 
 	pathset_move(&sets[node], &path, 1, are_members, now_ns);
-	pathset_prepare(&sets[node], NULL, 0);
+	pathset_prepare(&sets[node], nullptr, 0);
 }
 
 /* Each reload may be forced, may go back, and may reach the second node seconds late. */

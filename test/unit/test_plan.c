@@ -141,7 +141,7 @@ world_next(void)
 		host_draw(&hosts[i], i, has_v6);
 	file_draw(1);
 	file_draw(2);
-	return seed <= (limit != NULL ? strtoul(limit, NULL, 10) : 2000);
+	return seed <= (limit != nullptr ? strtoul(limit, nullptr, 10) : 2000);
 }
 
 /* The order of the addresses is random. */

@@ -54,9 +54,8 @@ getrlimit(__rlimit_resource_t resource, struct rlimit *limit)
 }
 
 int
-mlock(const void *address, size_t len)
+mlock(const void *, size_t len)
 {
-	(void) address;
 	if (machine.may_lock || machine.limit.rlim_cur >= len)
 		return 0;
 	errno = machine.limit.rlim_cur == 0 ? EPERM : ENOMEM;
@@ -64,10 +63,8 @@ mlock(const void *address, size_t len)
 }
 
 int
-munlock(const void *address, size_t len)
+munlock(const void *, size_t)
 {
-	(void) address;
-	(void) len;
 	return 0;
 }
 
@@ -117,10 +114,8 @@ log_write(unsigned int subsys, int priority, const char *function, const char *f
 }
 
 void
-log_crash(const char *text, size_t len)
+log_crash(const char *, size_t)
 {
-	(void) text;
-	(void) len;
 }
 
 bool

@@ -50,10 +50,10 @@ case_set(int index)
 	ids_set(&status.listed, "1234");
 	ids_set(&status.witness.heirs, cases[index].heirs);
 	ids_set(&status.witness.able, cases[index].able);
-	status.witness.usable = strchr(cases[index].flags, 'u') != NULL;
-	status.witness.in_effect = strchr(cases[index].flags, 'e') != NULL;
-	status.witness.has_vote = strchr(cases[index].flags, 'v') != NULL;
-	status.witness.protects = strchr(cases[index].flags, 'p') != NULL;
+	status.witness.usable = strchr(cases[index].flags, 'u') != nullptr;
+	status.witness.in_effect = strchr(cases[index].flags, 'e') != nullptr;
+	status.witness.has_vote = strchr(cases[index].flags, 'v') != nullptr;
+	status.witness.protects = strchr(cases[index].flags, 'p') != nullptr;
 }
 
 static void
@@ -77,7 +77,7 @@ START_TEST(the_verdict_has_its_reasons)
 	case_set(_i);
 	print(/* hex= */ false);
 	(void) snprintf(line, sizeof line, "\nCould go on:      %s\n", cases[_i].verdict);
-	ck_assert_msg(strstr(printed, line) != NULL, "%s", printed);
+	ck_assert_msg(strstr(printed, line) != nullptr, "%s", printed);
 }
 END_TEST
 

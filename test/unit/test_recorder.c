@@ -38,7 +38,7 @@ fstatfs(int fd, struct statfs *fs)
 
 	(void) snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
 	*fs = (struct statfs) { .f_type = 0 };
-	if (readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/recorder.") != NULL)
+	if (readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/recorder.") != nullptr)
 		return 0;
 	return statfs(link, fs);
 }
@@ -63,12 +63,12 @@ START_TEST(both_have_a_record)
 	char link[PATH_MAX], file[PATH_MAX];
 	int found = 0;
 
-	ck_assert(mkdtemp(dirs[0]) != NULL && mkdtemp(dirs[1]) != NULL);
+	ck_assert(mkdtemp(dirs[0]) != nullptr && mkdtemp(dirs[1]) != nullptr);
 	ck_assert_int_eq(begin(dirs[0]), 0);
 	ck_assert(other_has_started);
 	for (size_t i = 0; i < 2; i++) {
 		(void) snprintf(link, sizeof link, "%.32s/" CS_RECORD_NAME, dirs[i]);
-		found += realpath(link, file) != NULL && unlink(file) == 0;
+		found += realpath(link, file) != nullptr && unlink(file) == 0;
 		(void) unlink(link);
 		(void) rmdir(dirs[i]);
 	}

@@ -105,7 +105,7 @@ vote(struct world *w)
 	struct node *voter = node_random(w);
 	struct cfg_round round = voter->round;
 	bool agrees = prng_below(&w->prng, 8) != 0;
-	struct node *victim = prng_below(&w->prng, 10) == 0 ? node_random(w) : NULL;
+	struct node *victim = prng_below(&w->prng, 10) == 0 ? node_random(w) : nullptr;
 	enum cfg_verdict verdict = CFG_IGNORE;
 	bool decided = false;
 
@@ -126,7 +126,7 @@ vote(struct world *w)
 		decided = true;
 		node->applied += own == CFG_APPLY;
 	}
-	if (victim != NULL)
+	if (victim != nullptr)
 		victim->dead = true;
 }
 
@@ -237,7 +237,7 @@ START_TEST(only_a_file_that_was_not_replaced_yet_is_explained)
 	ck_assert(is_explained(version_5, version_5, "totem.config_version 6\n"));
 	ck_assert(!is_explained(version_5, version_5, "totem.config_version 4\n"));
 	ck_assert(!is_explained("a 1\n", "a 3\n", "a 2\n"));
-	ck_assert(!is_explained(NULL, "a 1\n", "a 2\n"));
+	ck_assert(!is_explained(nullptr, "a 1\n", "a 2\n"));
 }
 END_TEST
 
@@ -352,9 +352,8 @@ extern const struct cs_engine cs_engine_descriptor;
 static unsigned int forgotten;
 
 static int
-host_config_key(struct cs_host *host, enum cs_key_step step)
+host_config_key(struct cs_host *, enum cs_key_step step)
 {
-	(void) host;
 	forgotten += step == CS_KEY_FORGET;
 	return 0;
 }
@@ -391,12 +390,10 @@ static struct {
 } seen;
 
 static int
-vote_keep(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov, size_t count)
+vote_keep(struct cs_host *, enum cs_guarantee, const struct iovec *iov, size_t count)
 {
 	struct buf_writer out = buf_writer(seen.vote, sizeof seen.vote);
 
-	(void) host;
-	(void) guarantee;
 	for (size_t i = 0; i < count; i++)
 		buf_put_bytes(&out, iov[i].iov_base, iov[i].iov_len);
 	ck_assert_int_eq(seen.vote[0], CFG_MESSAGE_VOTE);
@@ -405,29 +402,23 @@ vote_keep(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec 
 }
 
 static int
-key_count(struct cs_host *host, const struct cs_conn *client, const char *key,
-    const struct cs_value *value)
+key_count(struct cs_host *, const struct cs_conn *, const char *key,
+    const struct cs_value *)
 {
-	(void) host;
-	(void) client;
-	(void) value;
 	seen.key_changes += strncmp(key, "config.reload_", strlen("config.reload_")) == 0;
 	return 0;
 }
 
 static void
-reply_keep(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+reply_keep(struct cs_host *, struct cs_conn *, const void *data, size_t len)
 {
-	(void) host;
-	(void) conn;
 	ck_assert_uint_eq(len, sizeof(struct cfg_wire_reply));
 	seen.reply = ((const struct cfg_wire_reply *) data)->error;
 }
 
 static const char *
-list_in_use(const struct cs_host *host)
+list_in_use(const struct cs_host *)
 {
-	(void) host;
 	return "";
 }
 
@@ -437,10 +428,10 @@ START_TEST(a_replaced_request_has_no_result)
 {
 	static const enum cfg_reload_state states[] = { CFG_RELOAD_IDLE, CFG_RELOAD_READING,
 	    CFG_RELOAD_ASKED };
-	static const uint8_t ask[8] = { 0 };
+	static const uint8_t ask[8] = {};
 	static struct cs_host host[2];
 	static struct cfg cfg[2];
-	struct cfg_client client = { .conn = NULL };
+	struct cfg_client client = { .conn = nullptr };
 	const bool asks_again = states[_i] != CFG_RELOAD_IDLE;
 
 	seen.key_changes = seen.reply = 0;
@@ -459,7 +450,7 @@ START_TEST(a_replaced_request_has_no_result)
 		memcpy(cfg[i].member, three, sizeof three);
 		if (i == 0)
 			cfg[i].reload = (struct cfg_reload) { .state = states[_i], .number = 1,
-			    .caller = asks_again ? &client : NULL };
+			    .caller = asks_again ? &client : nullptr };
 		cfg_ask_take(&cfg[i], 1, &in);
 	}
 	for (size_t i = 0; i < 2; i++) {

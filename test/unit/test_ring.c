@@ -18,7 +18,7 @@
 #define THREAD_RECORDS	200000u
 
 struct rig {
-	_Alignas(64) struct ipc_ring_shared shared;
+	alignas(64) struct ipc_ring_shared shared;
 	uint8_t before[64], data[SIZE], after[64];	/* the guards must not change */
 	struct ipc_ring producer, consumer;
 };
@@ -117,7 +117,7 @@ START_TEST(ring_full_takes_nothing)
 		count++;
 	ck_assert_uint_eq(count, SIZE / 112);
 	ck_assert_int_eq(put_fill(&rig.producer, 99, 7, 100), -EAGAIN);
-	ck_assert_int_eq(ipc_ring_put(&rig.producer, 99, NULL, 0, SIZE), -EAGAIN);
+	ck_assert_int_eq(ipc_ring_put(&rig.producer, 99, nullptr, 0, SIZE), -EAGAIN);
 	for (uint32_t i = 0; i < count; i++)
 		take_fill(&rig.consumer, i, 7, 100);
 	ck_assert_int_eq(ipc_ring_peek(&rig.consumer, &record), -EAGAIN);
@@ -147,7 +147,7 @@ END_TEST
 START_TEST(ring_leaves_the_reserve)
 {
 	struct rig rig;
-	uint8_t bytes[64] = { 0 };
+	uint8_t bytes[64] = {};
 	struct iovec iov = { .iov_base = bytes, .iov_len = sizeof bytes };
 	uint32_t reserve = IPC_RING_HEAD_BYTES + 1000;
 
@@ -313,7 +313,7 @@ pair_produce(void *data)
 			for (int n = 0; n < 6; n++)
 				(void) getppid();
 	}
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -362,10 +362,10 @@ START_TEST(ring_between_threads_loses_no_wake_up)
 
 	pair.producer = (struct ipc_ring) { .shared = &shared, .data = data, .size = SIZE };
 	pair.consumer = pair.producer;
-	ck_assert_int_eq(pthread_create(&thread, NULL, pair_produce, &pair), 0);
+	ck_assert_int_eq(pthread_create(&thread, nullptr, pair_produce, &pair), 0);
 	for (uint64_t i = 0; i < THREAD_RECORDS; i++)
 		pair_consume(&pair, i);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(pthread_join(thread, nullptr), 0);
 	ck_assert_uint_gt(pair.waits, 100);	/* the consumer has slept */
 }
 END_TEST

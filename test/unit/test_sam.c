@@ -61,7 +61,7 @@ static void
 setup(void)
 {
 	char instance[32];
-	void *map = mmap(NULL, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+	void *map = mmap(nullptr, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 	    -1, 0);
 	const struct rlimit no_core = { 0, 0 };
 
@@ -169,7 +169,7 @@ expect_unusable(void)
 	size_t size;
 	char byte = 0;
 
-	EXPECT(sam_register(NULL) == CS_ERR_BAD_HANDLE);
+	EXPECT(sam_register(nullptr) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_start() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_stop() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_hc_send() == CS_ERR_BAD_HANDLE);
@@ -177,8 +177,8 @@ expect_unusable(void)
 	EXPECT(sam_warn_signal_set(SIGTERM) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_data_getsize(&size) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_data_restore(&byte, 1) == CS_ERR_BAD_HANDLE);
-	EXPECT(sam_data_getsize(NULL) == CS_ERR_INVALID_PARAM);
-	EXPECT(sam_data_restore(NULL, 1) == CS_ERR_INVALID_PARAM);
+	EXPECT(sam_data_getsize(nullptr) == CS_ERR_INVALID_PARAM);
+	EXPECT(sam_data_restore(nullptr, 1) == CS_ERR_INVALID_PARAM);
 	EXPECT(sam_data_store(&byte, 1) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_mark_failed() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_finalize() == CS_ERR_BAD_HANDLE);
@@ -202,8 +202,8 @@ program_order(void)
 	EXPECT(sam_hc_send() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_hc_callback_register(callback_unused) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_mark_failed() == CS_ERR_BAD_HANDLE);
-	EXPECT(sam_register(NULL) == CS_OK);
-	EXPECT(sam_register(NULL) == CS_ERR_BAD_HANDLE);
+	EXPECT(sam_register(nullptr) == CS_OK);
+	EXPECT(sam_register(nullptr) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUIT) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_stop() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_hc_send() == CS_ERR_BAD_HANDLE);
@@ -235,7 +235,7 @@ program_no_daemon(void)
 {
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUIT | SAM_RECOVERY_POLICY_CMAP) == CS_OK);
 	EXPECT(sam_mark_failed() == CS_ERR_BAD_HANDLE);
-	EXPECT(sam_register(NULL) == CS_ERR_LIBRARY);
+	EXPECT(sam_register(nullptr) == CS_ERR_LIBRARY);
 	_exit(6);
 }
 
@@ -619,12 +619,12 @@ program_data(void)
 	EXPECT(sam_register(&instance) == CS_OK);
 	EXPECT(sam_start() == CS_OK);
 	EXPECT(sam_data_getsize(&size) == CS_OK);
-	EXPECT(sam_data_getsize(NULL) == CS_ERR_INVALID_PARAM);
+	EXPECT(sam_data_getsize(nullptr) == CS_ERR_INVALID_PARAM);
 	switch (instance) {
 	case 1:
 		EXPECT(size == 6);
 		EXPECT(sam_data_restore(copy, 5) == CS_ERR_INVALID_PARAM);
-		EXPECT(sam_data_restore(NULL, 6) == CS_ERR_INVALID_PARAM);
+		EXPECT(sam_data_restore(nullptr, 6) == CS_ERR_INVALID_PARAM);
 		EXPECT(sam_data_restore(copy, 6) == CS_OK && strcmp(copy, "first") == 0);
 		EXPECT(sam_data_store(large, sizeof large) == CS_OK);
 		EXPECT(sam_data_store(large, SIZE_MAX) == CS_ERR_NO_MEMORY);
@@ -635,7 +635,7 @@ program_data(void)
 		EXPECT(size == sizeof large);
 		EXPECT(sam_data_restore(copy, sizeof copy) == CS_OK);
 		EXPECT(memcmp(copy, large, sizeof large) == 0);
-		EXPECT(sam_data_store(NULL, 7) == CS_OK);
+		EXPECT(sam_data_store(nullptr, 7) == CS_OK);
 		EXPECT(sam_data_getsize(&size) == CS_OK && size == 0);
 		crash();
 		break;
@@ -651,7 +651,7 @@ program_has_bad_pointers(void)
 	const size_t page = (size_t) sysconf(_SC_PAGESIZE);
 	char text[] = "old text";
 	size_t size;
-	char *map = mmap(NULL, 3 * page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
+	char *map = mmap(nullptr, 3 * page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
 	    -1, 0);
 
 	EXPECT(map != MAP_FAILED);
@@ -738,7 +738,7 @@ static void
 program_changes_its_user(void)
 {
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_RESTART) == CS_OK);
-	EXPECT(sam_register(NULL) == CS_OK);
+	EXPECT(sam_register(nullptr) == CS_OK);
 	board->pid[0] = getpid();
 	EXPECT(prctl(PR_SET_PDEATHSIG, 0) == 0);	/* so does the kernel in setuid() */
 	EXPECT(sam_start() == CS_OK);
@@ -754,8 +754,8 @@ START_TEST(process_ends_with_its_supervisor)
 	pid = program_start(program[_i]);
 	wait_for_instance();
 	ck_assert_int_eq(kill(pid, SIGKILL), 0);
-	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
-	ck_assert_int_eq(waitpid(board->pid[0], NULL, 0), board->pid[0]);
+	ck_assert_int_eq(waitpid(pid, nullptr, 0), pid);
+	ck_assert_int_eq(waitpid(board->pid[0], nullptr, 0), board->pid[0]);
 }
 END_TEST
 
@@ -767,7 +767,7 @@ main(void)
 	SRunner *runner;
 	int failed;
 
-	tcase_add_checked_fixture(tcase, setup, NULL);
+	tcase_add_checked_fixture(tcase, setup, nullptr);
 	tcase_set_timeout(tcase, 30);
 	tcase_add_test(tcase, order);
 	tcase_add_test(tcase, cmap_needs_a_daemon);

@@ -25,42 +25,35 @@ static bool hangs;
 /* --- functions that sam_daemon.c calls ------------------------------------------------------ */
 
 cs_error_t
-client_open_begin(const char *service, bool data_rings, struct client **ret_client)
+client_open_begin(const char *, bool, struct client **ret_client)
 {
-	(void) service;
-	(void) data_rings;
-	*ret_client = answer == CS_OK ? (struct client *) &tries : NULL;
+	*ret_client = answer == CS_OK ? (struct client *) &tries : nullptr;
 	tries++;
 	return answer;
 }
 
 cs_error_t
-client_open_end(struct client *client)
+client_open_end(struct client *)
 {
-	(void) client;
 	return answer;
 }
 
 struct client *
-client_close(struct client *client)
+client_close(struct client *)
 {
-	(void) client;
-	return NULL;
+	return nullptr;
 }
 
 cs_error_t
-client_fd(struct client *client, int *ret_fd)
+client_fd(struct client *, int *ret_fd)
 {
-	(void) client;
 	*ret_fd = -1;
 	return CS_OK;
 }
 
 cs_error_t
-client_next(struct client *client, int timeout_ms, struct client_record *ret_record)
+client_next(struct client *, int, struct client_record *ret_record)
 {
-	(void) client;
-	(void) timeout_ms;
 	if (answer != CS_OK)
 		return answer;
 	if (pongs < pings && !hangs) {
@@ -78,17 +71,13 @@ client_next(struct client *client, int timeout_ms, struct client_record *ret_rec
 }
 
 void
-client_done(struct client *client)
+client_done(struct client *)
 {
-	(void) client;
 }
 
 cs_error_t
-client_send(struct client *client, uint32_t function, const struct iovec *iov, size_t count)
+client_send(struct client *, uint32_t function, const struct iovec *, size_t)
 {
-	(void) client;
-	(void) iov;
-	(void) count;
 	pings += function == SAM_RECORD_PING;
 	return CS_OK;
 }

@@ -51,7 +51,7 @@ setup(void)
 {
 	const struct rlimit no_core = { 0, 0 };
 	char name[32];
-	void *map = mmap(NULL, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+	void *map = mmap(nullptr, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 	    -1, 0);
 
 	ck_assert_ptr_ne(map, MAP_FAILED);
@@ -154,10 +154,10 @@ program_is_ended_early(void)
 
 	(void) sigemptyset(&end);
 	(void) sigaddset(&end, SIGTERM);
-	(void) sigprocmask(SIG_BLOCK, &end, NULL);
+	(void) sigprocmask(SIG_BLOCK, &end, nullptr);
 	(void) kill(getpid(), SIGTERM);
 	(void) begin(0);
-	(void) sigprocmask(SIG_UNBLOCK, &end, NULL);
+	(void) sigprocmask(SIG_UNBLOCK, &end, nullptr);
 	pause_ms(5000);
 	(void) sam_stop();
 	_exit(95);
@@ -217,9 +217,8 @@ START_TEST(stopped_job_continues)
 END_TEST
 
 static void
-on_end(int number)
+on_end(int)
 {
-	(void) number;
 	board->errors += sam_data_store("end", 3) != CS_OK;
 	board->errors += sam_stop() != CS_OK;
 	_exit(0);
@@ -276,7 +275,8 @@ static void
 memory_use(void)
 {
 	const size_t size = 64 << 20;
-	void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	void *memory = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
+	    -1, 0);
 
 	if (memory == MAP_FAILED)
 		_exit(93);
@@ -335,11 +335,11 @@ program_has_a_lingering_connection(void)
 
 START_TEST(connection_holds_up_nothing)
 {
-	const time_t begun = time(NULL);
+	const time_t begun = time(nullptr);
 
 	ck_assert_int_eq(program_wait(program_start(program_has_a_lingering_connection)), 0);
 	ck_assert_int_eq(board->errors, 0);
-	ck_assert_int_lt(time(NULL) - begun, LINGER_S);
+	ck_assert_int_lt(time(nullptr) - begun, LINGER_S);
 }
 END_TEST
 
@@ -477,9 +477,8 @@ END_TEST
 /* --- signals of systemd --- */
 
 static void
-on_term(int number)
+on_term(int)
 {
-	(void) number;
 	board->terms++;
 }
 
@@ -513,11 +512,11 @@ sentinel_find(pid_t supervisor)
 		pid_t found = 0;
 
 		ck_assert_ptr_nonnull(list);
-		for (const struct dirent *entry; (entry = readdir(list)) != NULL;) {
-			const pid_t pid = (pid_t) strtol(entry->d_name, NULL, 10);
+		for (const struct dirent *entry; (entry = readdir(list)) != nullptr;) {
+			const pid_t pid = (pid_t) strtol(entry->d_name, nullptr, 10);
 
 			proc_read(pid, "stat", text, sizeof text);
-			found = strstr(text, start) != NULL ? pid : found;
+			found = strstr(text, start) != nullptr ? pid : found;
 		}
 		(void) closedir(list);
 		if (found != 0)
@@ -566,7 +565,7 @@ main(void)
 	SRunner *runner;
 	int failed;
 
-	tcase_add_checked_fixture(tcase, setup, NULL);
+	tcase_add_checked_fixture(tcase, setup, nullptr);
 	tcase_set_timeout(tcase, 30);
 	tcase_add_test(tcase, hangup_of_the_job_ends_it);
 	tcase_add_test(tcase, signal_that_is_passed_on_ends_it);

@@ -9,7 +9,6 @@
 #include <limits.h>
 #include <signal.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -51,15 +50,15 @@ setup(void)
 {
 	struct rlimit core;
 
-	core_bytes = (size_t) strtoul(getenv("CORE_MIB") ?: "0", NULL, 10) << 20;
+	core_bytes = (size_t) strtoul(getenv("CORE_MIB") ?: "0", nullptr, 10) << 20;
 	ck_assert_int_eq(getrlimit(RLIMIT_CORE, &core), 0);
 	core.rlim_cur = core_bytes > 0 ? core.rlim_max : 0;
 	ck_assert_int_eq(setrlimit(RLIMIT_CORE, &core), 0);
-	board = mmap(NULL, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
+	board = mmap(nullptr, sizeof *board, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
 	    0);
 	ck_assert(board != MAP_FAILED);
 	(void) snprintf(home, sizeof home, "%s/sam_replica.XXXXXX", getenv("TMPDIR") ?: "/tmp");
-	ck_assert(mkdtemp(home) != NULL && chdir(home) == 0);
+	ck_assert(mkdtemp(home) != nullptr && chdir(home) == 0);
 	ck_assert_int_eq(setenv("COROSYNC_INSTANCE", strrchr(home, '.') + 1, 1), 0);
 }
 
@@ -104,25 +103,25 @@ apply(void *context, const void *data, size_t len, void *request)
 static int
 snapshot(void *context, int fd)
 {
-	return apply(context, &fd, 0, NULL);
+	return apply(context, &fd, 0, nullptr);
 }
 
 static int
 restore(void *context, const void *data, size_t len)
 {
-	return apply(context, data, len, NULL);
+	return apply(context, data, len, nullptr);
 }
 
 /* 0: this process has the directory.  1: another one has it. */
 static int
 directory_take(void)
 {
-	static const replica_callbacks_t calls = { apply, snapshot, restore, NULL, NULL };
+	static const replica_callbacks_t calls = { apply, snapshot, restore, nullptr, nullptr };
 	const struct replica_options options = { .directory = "state" };
 	struct replica_status status;
 	replica_handle_t handle;
 
-	if (replica_initialize(&handle, "name", &calls, &options, NULL) != CS_OK
+	if (replica_initialize(&handle, "name", &calls, &options, nullptr) != CS_OK
 	    || replica_status_get(handle, &status) != CS_OK)
 		return 90;
 	return status.cause == REPLICA_CAUSE_DISK;
@@ -131,7 +130,7 @@ directory_take(void)
 static int
 program_crashes(void)
 {
-	char *memory = mmap(NULL, core_bytes + 1, PROT_READ | PROT_WRITE,
+	char *memory = mmap(nullptr, core_bytes + 1, PROT_READ | PROT_WRITE,
 	    MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
 	if (memory == MAP_FAILED || directory_take() != 0)
@@ -160,18 +159,19 @@ holder_crash(void)
 
 	holder_await();
 	traces = core_bytes == 0
-	    && ptrace(PTRACE_SEIZE, board->holder, NULL, (void *) PTRACE_O_TRACEEXIT) == 0;
+	    && ptrace(PTRACE_SEIZE, board->holder, nullptr, (void *) PTRACE_O_TRACEEXIT) == 0;
 	board->may_crash = true;
 	while (traces && waitpid(board->holder, &status, 0) > 0 && WIFSTOPPED(status)
 	    && status >> 16 != PTRACE_EVENT_EXIT)
-		(void) ptrace(PTRACE_CONT, board->holder, NULL, (void *) (long) WSTOPSIG(status));
+		(void) ptrace(PTRACE_CONT, board->holder, nullptr,
+		    (void *) (long) WSTOPSIG(status));
 	return traces;
 }
 
 static void
 holder_release(void)
 {
-	ck_assert_int_eq(ptrace(PTRACE_DETACH, board->holder, NULL, NULL), 0);
+	ck_assert_int_eq(ptrace(PTRACE_DETACH, board->holder, nullptr, nullptr), 0);
 }
 
 static int
@@ -211,7 +211,7 @@ START_TEST(start_waits_for_an_ending_holder)
 
 	if (traces) {
 		pause_ms(ENDING_MS);
-		ck_assert_int_eq(waitpid(second, NULL, WNOHANG), 0);
+		ck_assert_int_eq(waitpid(second, nullptr, WNOHANG), 0);
 		holder_release();
 	}
 	ck_assert_int_eq(program_wait(second), 0);
@@ -282,7 +282,7 @@ child_terminate(void)
 	int status;
 
 	if (board->calls == 0
-	    && posix_spawnp(&child, name, NULL, NULL, (char *[]) { name, seconds, NULL },
+	    && posix_spawnp(&child, name, nullptr, nullptr, (char *[]) { name, seconds, nullptr },
 	    environ) == 0 && kill(child, SIGTERM) == 0 && waitpid(child, &status, 0) == child)
 		board->child_status = status;
 	board->calls++;
@@ -311,10 +311,10 @@ program_has_a_callback(void)
 		return 92;
 	calls_await(1);
 	pause_ms(700);		/* between two callbacks */
-	(void) pthread_sigmask(SIG_BLOCK, &set, NULL);
+	(void) pthread_sigmask(SIG_BLOCK, &set, nullptr);
 	(void) kill(getpid(), SIGUSR1);
 	calls_await(2);
-	return sigwaitinfo(&set, NULL) == SIGUSR1 && sam_stop() == CS_OK ? 0 : 93;
+	return sigwaitinfo(&set, nullptr) == SIGUSR1 && sam_stop() == CS_OK ? 0 : 93;
 }
 
 START_TEST(callback_has_the_signals_of_the_program)

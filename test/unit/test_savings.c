@@ -55,7 +55,7 @@ END_TEST
 /* Whatever the sequence, and however often: the same books. */
 START_TEST(books_are_a_set)
 {
-	struct bank one = { 0 }, two = { 0 };
+	struct bank one = {}, two = {};
 	struct tx txs[200];
 
 	for (size_t i = 0; i < 200; i++)
@@ -87,12 +87,12 @@ END_TEST
 
 START_TEST(each_field_is_in_the_digest)
 {
-	struct bank bank = { 0 };
+	struct bank bank = {};
 	uint64_t digest;
 	struct tx tx;
 
 	for (int field = 0; field < 8; field++) {
-		struct bank other = { 0 };
+		struct bank other = {};
 
 		tx = some_tx("alice", 5, 6, 7);
 		ck_assert_int_eq(bank_add(&bank, &tx), 0);
@@ -115,7 +115,7 @@ END_TEST
 
 START_TEST(books_refuse_what_cannot_be)
 {
-	struct bank bank = { 0 };
+	struct bank bank = {};
 	struct tx tx = some_tx("alice", 1, 1, 0);
 
 	ck_assert_int_eq(bank_add(&bank, &tx), -EINVAL);
@@ -211,19 +211,19 @@ allocation_fails(void)
 void *
 __wrap_malloc(size_t size)
 {
-	return allocation_fails() ? NULL : __real_malloc(size);
+	return allocation_fails() ? nullptr : __real_malloc(size);
 }
 
 void *
 __wrap_calloc(size_t count, size_t size)
 {
-	return allocation_fails() ? NULL : __real_calloc(count, size);
+	return allocation_fails() ? nullptr : __real_calloc(count, size);
 }
 
 void *
 __wrap_realloc(void *old, size_t size)
 {
-	return allocation_fails() ? NULL : __real_realloc(old, size);
+	return allocation_fails() ? nullptr : __real_realloc(old, size);
 }
 
 /* A lone replica through orders and a round; the first error it reports. */
@@ -237,7 +237,7 @@ lone_life(void)
 	const void *data;
 	size_t len;
 	bool safe;
-	int r = replica == NULL ? -ENOMEM : replica_view(replica, self, &self, 1, true);
+	int r = replica == nullptr ? -ENOMEM : replica_view(replica, self, &self, 1, true);
 
 	for (uint64_t i = 0; i < 40 && r == 0; i++) {
 		r = replica_command(replica, i, names[i % 9], i > 20 ? -5 : 10, 1);
@@ -248,7 +248,7 @@ lone_life(void)
 			replica_sent(replica);
 		}
 	}
-	while (replica != NULL && replica_answer(replica, &answer))
+	while (replica != nullptr && replica_answer(replica, &answer))
 		;
 	replica = replica_free(replica);
 	return r;
@@ -503,13 +503,13 @@ random_event(struct bus *bus, bool faults)
 		if (n->part != BUS_NOWHERE && o->part != BUS_NOWHERE)
 			bus_merge(bus, n->part, o->part);
 	} else if (what < 98) {
-		if (n->replica == NULL)
+		if (n->replica == nullptr)
 			bus_start(bus, node);
 		else if (n->part == BUS_NOWHERE)
 			bus_connect(bus, node);
 		else
 			bus_disconnect(bus, node);
-	} else if (n->replica != NULL) {
+	} else if (n->replica != nullptr) {
 		bus_crash(bus, node);
 	}
 }

@@ -25,63 +25,52 @@ shell_now_ns(void)
 }
 
 struct net *
-links_net(const struct links *links, uint32_t link)
+links_net(const struct links *, uint32_t link)
 {
-	(void) links;
-	return link < 2 ? (struct net *) paths : NULL;
+	return link < 2 ? (struct net *) paths : nullptr;
 }
 
 uint32_t
-shell_link_overhead_bytes(const struct shell *unused, uint32_t link)
+shell_link_overhead_bytes(const struct shell *, uint32_t)
 {
-	(void) unused;
-	(void) link;
 	return NET_HEADERS_IPV4_BYTES;
 }
 
 struct shell_listed *
 shell_lists_find(struct shell *own, uint32_t node_id)
 {
-	return own->listed[0].node_id == node_id ? &own->listed[0] : NULL;
+	return own->listed[0].node_id == node_id ? &own->listed[0] : nullptr;
 }
 
 struct totem_path
-totem_path(const struct totem *totem, uint32_t node_id, uint32_t link)
+totem_path(const struct totem *, uint32_t, uint32_t link)
 {
-	(void) totem;
-	(void) node_id;
 	return paths[link];
 }
 
 struct totem_peer
-totem_peer(const struct totem *totem, uint32_t node_id)
+totem_peer(const struct totem *, uint32_t node_id)
 {
-	(void) totem;
 	return (struct totem_peer) { .is_known = node_id == 2 };
 }
 
 bool
-totem_hears(const struct totem *totem, uint64_t now_ns, uint32_t node_id)
+totem_hears(const struct totem *, uint64_t, uint32_t)
 {
-	(void) totem;
-	(void) now_ns;
-	(void) node_id;
 	return false;
 }
 
 enum totem_state
-totem_state(const struct totem *totem)
+totem_state(const struct totem *)
 {
-	(void) totem;
 	return TOTEM_OPERATIONAL;
 }
 
 static void
-on_log(void *host, const char *subsystem, int priority, const char *text)
+on_log(void *, const char *subsystem, int priority, const char *text)
 {
 	const size_t len = strlen(log_text);
 
-	(void) host;
 	(void) snprintf(log_text + len, sizeof log_text - len, "%d %s %s\n", priority, subsystem,
 	    text);
 }
@@ -91,7 +80,7 @@ lines_count(const char *part)
 {
 	unsigned int count = 0;
 
-	for (const char *at = log_text; (at = strstr(at, part)) != NULL; at++)
+	for (const char *at = log_text; (at = strstr(at, part)) != nullptr; at++)
 		count++;
 	return count;
 }
@@ -236,7 +225,7 @@ main(void)
 	SRunner *runner = srunner_create(suite);
 	int failed;
 
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, nullptr);
 	tcase_set_timeout(tc, 60);
 	tcase_add_test(tc, only_repeated_retransmissions_are_listed);
 	tcase_add_test(tc, lasting_loss_is_rate_limited);

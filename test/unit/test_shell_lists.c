@@ -27,13 +27,10 @@ shell_now_ns(void)
 }
 
 static void
-on_log(void *host, const char *subsystem, int priority, const char *text)
+on_log(void *, const char *, int, const char *text)
 {
 	size_t len = strlen(log_text);
 
-	(void) host;
-	(void) subsystem;
-	(void) priority;
 	(void) snprintf(log_text + len, sizeof log_text - len, "%s\n", text);
 }
 
@@ -83,7 +80,7 @@ unlisted(uint8_t last, uint32_t node_id)
 	log_text[0] = '\0';
 	shell.source = &source;
 	shell_lists_unlisted(&shell, node_id);
-	shell.source = NULL;
+	shell.source = nullptr;
 	return log_text;
 }
 
@@ -108,7 +105,7 @@ totem_hears(const struct totem *totem, uint64_t now_ns, uint32_t node_id)
 {
 	ck_assert_ptr_null(totem);
 	ck_assert_uint_eq(now_ns, clock_ns);
-	return strchr(heard, (int) ('0' + node_id)) != NULL;
+	return strchr(heard, (int) ('0' + node_id)) != nullptr;
 }
 
 /* Forms a ring of this node and `others`. */
@@ -244,7 +241,8 @@ START_TEST(long_lists_are_cut)
 	for (uint32_t i = 0; i < 100; i++)
 		shell.listed[shell.listed_count++].node_id = 4000000000u + i;
 	(void) looks(SHELL_LOOKS, "");
-	ck_assert_msg(strstr(log_text, " 4000000011 without an address yet and others. If") != NULL,
+	ck_assert_msg(strstr(log_text,
+	    " 4000000011 without an address yet and others. If") != nullptr,
 	    "%s", log_text);
 	ck_assert_uint_lt(strlen(log_text), 1000);
 }

@@ -26,13 +26,10 @@ shell_now_ns(void)
 }
 
 static void
-on_log(void *host, const char *subsystem, int priority, const char *text)
+on_log(void *, const char *, int, const char *text)
 {
 	size_t len = strlen(log_text);
 
-	(void) host;
-	(void) subsystem;
-	(void) priority;
 	(void) snprintf(log_text + len, sizeof log_text - len, "%s\n", text);
 }
 
@@ -56,7 +53,7 @@ teardown(void)
 static void
 change(const char *moved, const char *now)
 {
-	struct totem_member member[9] = { 0 };
+	struct totem_member member[9] = {};
 	struct totem_configuration config = { .members = member };
 
 	for (int kind = 0; kind < 2; kind++) {
@@ -74,9 +71,8 @@ change(const char *moved, const char *now)
 }
 
 static const char *
-on_name(void *host, uint32_t node_id)
+on_name(void *, uint32_t node_id)
 {
-	(void) host;
 	return node_id == 1 ? "one" : node_id == 2 ? "100%s node 1" : "";
 }
 
@@ -282,7 +278,7 @@ old_release(uint8_t node)
 	shell.source = &source;
 	shell_log_notice(&shell, &(struct totem_output) { .kind = TOTEM_NOTICE,
 	    .notice = TOTEM_NOTICE_OLD_RELEASE, .node = node });
-	shell.source = NULL;
+	shell.source = nullptr;
 	return log_text;
 }
 
@@ -310,7 +306,7 @@ other_version(uint8_t last, enum totem_notice notice)
 	shell_log_notice(&shell, &output);
 	shell_log_heard(&shell, notice == TOTEM_NOTICE_VERSION ? TOTEM_DROP_VERSION
 	    : TOTEM_ACCEPTED);
-	shell.source = NULL;
+	shell.source = nullptr;
 	return log_text[0] != '\0';
 }
 
@@ -321,7 +317,7 @@ heard(uint8_t last, enum totem_drop drop)
 
 	shell.source = &source;
 	shell_log_heard(&shell, drop);
-	shell.source = NULL;
+	shell.source = nullptr;
 }
 
 /* A single flipped bit must not be reported as another version.  The loop index selects the
@@ -373,7 +369,7 @@ claimed(uint8_t last, enum totem_notice notice, uint32_t node)
 	shell.config.link[0].net.local = source_of(2);
 	shell.source = &source;
 	shell_log_notice(&shell, &output);
-	shell.source = NULL;
+	shell.source = nullptr;
 	return log_text;
 }
 
@@ -481,11 +477,8 @@ static uint32_t measured_permille;
 struct totem_path __wrap_totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
 
 struct totem_path
-__wrap_totem_path(const struct totem *totem, uint32_t node_id, uint32_t link)
+__wrap_totem_path(const struct totem *, uint32_t, uint32_t)
 {
-	(void) totem;
-	(void) node_id;
-	(void) link;
 	return (struct totem_path) { .state = TOTEM_PATH_UP, .loss_permille = measured_permille };
 }
 
@@ -516,9 +509,8 @@ struct totem_peer __wrap_totem_peer(const struct totem *totem, uint32_t node_id)
 
 /* This bridge is used only for moments. */
 struct totem_peer
-__wrap_totem_peer(const struct totem *totem, uint32_t node_id)
+__wrap_totem_peer(const struct totem *, uint32_t node_id)
 {
-	(void) totem;
 	return (struct totem_peer) { .is_known = true, .health = health,
 	    .bridge = clock_ns % SEC_NS == 0 ? node_id + 1 : 0 };
 }

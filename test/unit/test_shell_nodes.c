@@ -31,7 +31,7 @@ shell_now_ns(void)
 int
 shell_poll(struct shell_socket *socket, int fd)
 {
-	return qb_loop_poll_add(shell.config.loop, QB_LOOP_HIGH, fd, POLLIN, socket, NULL);
+	return qb_loop_poll_add(shell.config.loop, QB_LOOP_HIGH, fd, POLLIN, socket, nullptr);
 }
 
 int
@@ -47,11 +47,8 @@ shell_links_soon(struct shell *of)
 }
 
 static void
-on_log(void *host, const char *subsystem, int priority, const char *text)
+on_log(void *, const char *, int, const char *text)
 {
-	(void) host;
-	(void) subsystem;
-	(void) priority;
 	(void) snprintf(log_text, sizeof log_text, "%s", text);
 }
 
@@ -118,9 +115,8 @@ end(void)
 }
 
 static size_t
-paths_list(const void *source, uint32_t node_id, uint32_t link, struct net_path ret[NET_PATHS_MAX])
+paths_list(const void *, uint32_t node_id, uint32_t link, struct net_path ret[NET_PATHS_MAX])
 {
-	(void) source;
 	ret[0] = (struct net_path) { *net_local(links_net(shell.links, 0)),
 	    peer_of(node_id).address };
 	return link == 0;
@@ -133,7 +129,7 @@ change(const struct totem_timing *timing, const struct shell_node *nodes, size_t
 	struct shell_plan plan = { .node_count = count, .paths = paths_list };
 
 	memcpy(plan.node, nodes, count * sizeof nodes[0]);
-	for (uint32_t link = 0; links_net(shell.links, link) != NULL; link++)
+	for (uint32_t link = 0; links_net(shell.links, link) != nullptr; link++)
 		plan.local[link][0] = *net_local(links_net(shell.links, link));
 	return shell_nodes_change(&shell, timing, &plan);
 }
@@ -189,7 +185,7 @@ heard_from(uint32_t link, uint32_t as)
 	shell.source = &peer.address;
 	shell.source_link = link;
 	shell_follow_heard(&shell, 2, clock_ns);
-	shell.source = NULL;
+	shell.source = nullptr;
 	return log_text;
 }
 

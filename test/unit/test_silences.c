@@ -245,7 +245,7 @@ START_TEST(the_longest_of_the_covered_time_is_known)
 	struct { uint64_t at_ms; uint32_t ms; enum silence_kind kind; } event[1000];
 
 	for (size_t n = 0; n < 1000; n++) {
-		uint32_t most[SILENCE_KINDS] = { 0 };
+		uint32_t most[SILENCE_KINDS] = {};
 
 		silences_watch(&table, prng_below(&prng, 12 * HOUR_MS));
 		event[n].at_ms = table.watched_ms;
@@ -375,8 +375,8 @@ START_TEST(a_damaged_or_foreign_file_is_reported)
 	kept = silences_file_open(dir);
 	silences_file_own(_i == 1 ? 8 : 7);
 	ck_assert_uint_eq(kept->watched_ms, _i == 2 ? HOUR_MS : 0);
-	ck_assert(_i == 2 ? logged == NULL
-	    : strstr(logged, _i == 0 ? "is damaged" : "another node") != NULL);
+	ck_assert(_i == 2 ? logged == nullptr
+	    : strstr(logged, _i == 0 ? "is damaged" : "another node") != nullptr);
 }
 END_TEST
 

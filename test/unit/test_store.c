@@ -305,7 +305,7 @@ START_TEST(keys_and_values_that_are_refused)
 		{ { CS_VALUE_UINT32, "1234", 4 }, 0 }, { { CS_VALUE_UINT32, "12345", 5 }, -EINVAL },
 		{ { CS_VALUE_UINT32, "", 0 }, -EINVAL }, { { CS_VALUE_NONE, "1", 1 }, -EINVAL },
 		{ { CS_VALUE_BINARY, "", 0 }, 0 }, { { CS_VALUE_BINARY, "x", 1 }, 0 },
-		{ { CS_VALUE_STRING, "", 0 }, 0 }, { { CS_VALUE_STRING, NULL, 0 }, 0 },
+		{ { CS_VALUE_STRING, "", 0 }, 0 }, { { CS_VALUE_STRING, nullptr, 0 }, 0 },
 		{ { 13, "12345678", 8 }, -EINVAL }, { { UINT32_MAX, "12345678", 8 }, -EINVAL },
 		{ { CS_VALUE_BINARY, "x", CS_STORE_VALUE_MAX + 1 }, -EINVAL },
 	};
@@ -402,9 +402,8 @@ END_TEST
 static const char *const computed[] = { "stats.a", "stats.ab", "stats.b.c" };
 
 static int
-computed_get(void *instance, const char *key, struct cs_value *ret_value)
+computed_get(void *, const char *key, struct cs_value *ret_value)
 {
-	(void) instance;
 	for (size_t i = 0; i < 3; i++)
 		if (strcmp(key, computed[i]) == 0) {
 			*ret_value = (struct cs_value) { CS_VALUE_STRING, computed[i],
@@ -426,11 +425,10 @@ computed_next(void *instance, const char *after, const char **ret_key, struct cs
 }
 
 static int
-computed_set(void *instance, const char *key, const struct cs_value *value)
+computed_set(void *instance, const char *key, const struct cs_value *)
 {
 	struct world *w = instance;
 
-	(void) value;
 	w->heard_count++;
 	return strcmp(key, "stats.clear") == 0 ? 0 : -EACCES;
 }

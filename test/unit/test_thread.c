@@ -61,7 +61,7 @@ lock_contend(void)
 	ck_assert_int_eq(pthread_mutex_lock(&lock), 0);
 	held = true;
 	word = lock.__data.__lock;
-	ck_assert_int_eq(thread_start(&helper, helper_run, NULL), 0);
+	ck_assert_int_eq(thread_start(&helper, helper_run, nullptr), 0);
 	/* A thread that waits marks the word. */
 	for (int i = 0; __atomic_load_n(&lock.__data.__lock, __ATOMIC_RELAXED) == word; i++) {
 		ck_assert_int_lt(i, 20000);
@@ -69,7 +69,7 @@ lock_contend(void)
 	}
 	held = false;
 	ck_assert_int_eq(pthread_mutex_unlock(&lock), 0);
-	ck_assert_int_eq(pthread_join(helper, NULL), 0);
+	ck_assert_int_eq(pthread_join(helper, nullptr), 0);
 	return word;
 }
 

@@ -210,7 +210,7 @@ START_TEST(rare_large_frames_use_the_same_memory)
 {
 	struct frame_pool pool;
 	struct store store;
-	uint8_t *first = NULL;
+	uint8_t *first = nullptr;
 	uint32_t seq = 0;
 
 	ck_assert_int_eq(frame_pool_init(&pool, 9000, 32), 0);
@@ -222,7 +222,7 @@ START_TEST(rare_large_frames_use_the_same_memory)
 			ck_assert_ptr_nonnull(store_add(&store, ++seq, 1, 100));
 		large = store_add(&store, ++seq, 1, 9000);
 		first = usual == 0 ? large : first;
-		ck_assert(large != NULL && large == first);
+		ck_assert(large != nullptr && large == first);
 		store_release(&store, seq);
 	}
 	store_done(&store);
@@ -336,7 +336,8 @@ deliver_wire(void)
 	for (unsigned int end = wire_tail; wire_head != end; wire_head++) {
 		struct packet *packet = &wire[wire_head % 4096];
 
-		(void) totem_datagram(pair[packet->to], clock_ns, packet->data, packet->len, NULL);
+		(void) totem_datagram(pair[packet->to], clock_ns, packet->data, packet->len,
+		    nullptr);
 		pump(packet->to);
 	}
 }
@@ -398,7 +399,7 @@ pair_teardown(void)
 }
 
 #define SUBMIT(totem, guarantee, data, len) totem_submit_parts(totem, clock_ns, TOTEM_QUEUE_APP, \
-    guarantee, &(struct totem_part) { data, len }, 1, NULL)
+    guarantee, &(struct totem_part) { data, len }, 1, nullptr)
 
 /* Messages of all sizes near the end of one frame and of two frames arrive complete. */
 START_TEST(all_sizes_at_frame_edges)
@@ -434,7 +435,8 @@ START_TEST(submit_returns_errors)
 	pair_setup(0);
 	ck_assert_int_eq(SUBMIT(pair[0], TOTEM_AGREED, message, sizeof message), -EMSGSIZE);
 	ck_assert_int_eq(totem_submit_parts(pair[0], clock_ns, TOTEM_QUEUE_APP, TOTEM_AGREED,
-	    (struct totem_part[]) { { message, 2 }, { message, SIZE_MAX } }, 2, NULL), -EMSGSIZE);
+	    (struct totem_part[]) { { message, 2 }, { message, SIZE_MAX } }, 2, nullptr),
+	    -EMSGSIZE);
 	while (SUBMIT(pair[0], TOTEM_AGREED, message, sizeof message - 1) == 0)
 		ck_assert_uint_lt(++taken, 100);
 	ck_assert_uint_ge(taken, 2);
@@ -497,7 +499,7 @@ START_TEST(last_words_are_heard)
 	wire_status_put(&body, &status);
 	len = TOTEM_HEADER_BYTES + buf_written(&body);
 	wire_seal(frame, len, &header);
-	ck_assert_int_eq(totem_datagram(pair[1], clock_ns, frame, len, NULL), TOTEM_ACCEPTED);
+	ck_assert_int_eq(totem_datagram(pair[1], clock_ns, frame, len, nullptr), TOTEM_ACCEPTED);
 	ck_assert_int_eq(totem_state(pair[1]), TOTEM_OPERATIONAL);
 	while (totem_output(pair[1], &output))
 		ck_assert_int_eq(output.kind, TOTEM_SEND);
@@ -505,7 +507,7 @@ START_TEST(last_words_are_heard)
 	header.type = WIRE_LEAVE;
 	header.incarnation = 99;
 	wire_seal(frame, 80, &header);
-	ck_assert_int_eq(totem_datagram(pair[1], clock_ns, frame, 80, NULL), TOTEM_DROP_STALE);
+	ck_assert_int_eq(totem_datagram(pair[1], clock_ns, frame, 80, nullptr), TOTEM_DROP_STALE);
 	pair_teardown();
 }
 END_TEST
@@ -519,7 +521,7 @@ START_TEST(window_follows_from_the_size_of_frames)
 	for (size_t i = 0; i < sizeof bytes / sizeof bytes[0]; i++) {
 		struct totem_config config = { .node_id = 1, .incarnation = 1,
 			.frame_bytes_max = bytes[i] };
-		struct totem *t = NULL;
+		struct totem *t = nullptr;
 
 		ck_assert_int_eq(totem_new(&config, &t), 0);
 		ck_assert_uint_eq(totem_window_default(bytes[i] > 9000 ? bytes[i] : 1472),
@@ -533,7 +535,7 @@ START_TEST(config_is_checked)
 {
 	uint32_t self = 1;
 	struct totem_config config = { .node_id = 0, .incarnation = 1, .frame_bytes_max = 1200 };
-	struct totem *t = NULL;
+	struct totem *t = nullptr;
 
 	ck_assert_int_eq(totem_new(&config, &t), -EINVAL);
 	config.node_id = 1;
@@ -568,7 +570,7 @@ START_TEST(strangers_are_named)
 	header.cluster = (uint32_t) 1;
 	header.sender = 1;
 	wire_seal(frame, 80, &header);
-	ck_assert_int_eq(totem_datagram(pair[0], clock_ns, frame, 80, NULL),
+	ck_assert_int_eq(totem_datagram(pair[0], clock_ns, frame, 80, nullptr),
 	    TOTEM_DROP_DUPLICATE_ID);
 	while (totem_output(pair[0], &output))
 		;
@@ -578,7 +580,7 @@ START_TEST(strangers_are_named)
 	    TOTEM_DROP_UNKNOWN_NODE);
 	ck_assert_uint_eq(sender, 77);
 	frame[4] = WIRE_VERSION + 1;
-	ck_assert_int_eq(totem_datagram(pair[0], clock_ns, frame, 80, NULL), TOTEM_DROP_VERSION);
+	ck_assert_int_eq(totem_datagram(pair[0], clock_ns, frame, 80, nullptr), TOTEM_DROP_VERSION);
 	noticed = false;
 	while (totem_output(pair[0], &output))
 		noticed |= output.kind == TOTEM_NOTICE && output.notice == TOTEM_NOTICE_VERSION;

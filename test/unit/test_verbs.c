@@ -31,14 +31,13 @@ static struct {
 
 /* The port has IBV_QPF_GRH_REQUIRED, as a virtual function has.  See ibv_create_ah(3). */
 struct ibv_ah *
-ibv_create_ah(struct ibv_pd *domain, struct ibv_ah_attr *way)
+ibv_create_ah(struct ibv_pd *, struct ibv_ah_attr *way)
 {
-	(void) domain;
 	device.way = *way;
 	if (way->is_global && way->grh.hop_limit > 0 && way->port_num == 1 && way->sl < 16)
 		return &device.handle;
 	errno = EINVAL;
-	return NULL;
+	return nullptr;
 }
 
 int
@@ -50,31 +49,27 @@ ibv_destroy_ah(struct ibv_ah *handle)
 
 /* The port reads this clock.  Time passes only while it polls a paused device. */
 int
-clock_gettime(clockid_t clock, struct timespec *ret_now)
+clock_gettime(clockid_t, struct timespec *ret_now)
 {
-	(void) clock;
 	ret_now->tv_sec = (time_t) (1 + device.now_ns / (1000 * MS));
 	ret_now->tv_nsec = (long) (device.now_ns % (1000 * MS));
 	return 0;
 }
 
 static int
-device_post(struct ibv_qp *queue_pair, struct ibv_send_wr *request, struct ibv_send_wr **ret_bad)
+device_post(struct ibv_qp *, struct ibv_send_wr *request, struct ibv_send_wr **)
 {
-	(void) queue_pair;
-	(void) ret_bad;
-	for (; request != NULL; request = request->next)
+	for (; request != nullptr; request = request->next)
 		ck_assert_uint_eq(request->wr_id, ++device.posted);
 	return 0;
 }
 
 /* Completes all requests that want it. */
 static int
-device_poll(struct ibv_cq *completions, int most, struct ibv_wc *ret_done)
+device_poll(struct ibv_cq *, int most, struct ibv_wc *ret_done)
 {
 	int count = 0;
 
-	(void) completions;
 	device.now_ns += device.paused ? 100 : 0;
 	while (!device.paused && count < most
 	    && device.completed + SEND_SIGNAL_EVERY <= device.posted) {

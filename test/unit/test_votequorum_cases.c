@@ -67,7 +67,7 @@ ring_of(const struct state *state, unsigned int set, const struct vq_record **re
 			vq_voter_set(&ring.ended, i + 1, 1);
 	}
 	ring.record = *newest;
-	if (ret_newest != NULL)
+	if (ret_newest != nullptr)
 		*ret_newest = newest;
 	return &ring;
 }
@@ -91,7 +91,7 @@ state_judge(const struct state *state)
 
 	state_count++;
 	EACH_PART(set, all) {
-		const struct vq_ring *ring = ring_of(state, set, NULL);
+		const struct vq_ring *ring = ring_of(state, set, nullptr);
 		const struct vq_record *record = &ring->record;
 
 		quorate[set] = vq_decide(ring).lack == VQ_LACK_NOTHING;
@@ -122,7 +122,7 @@ state_with(struct state state, unsigned int set, const struct vq_record *record,
 static void
 change_explore(const struct state *state, unsigned int set, struct vq_voters next)
 {
-	struct vq_record begun = ring_of(state, set, NULL)->record, done = { .next.epoch = 0 };
+	struct vq_record begun = ring_of(state, set, nullptr)->record, done = { .next.epoch = 0 };
 
 	next.ring_seq = state->step;
 	done.current = next;
@@ -133,8 +133,8 @@ change_explore(const struct state *state, unsigned int set, struct vq_voters nex
 
 		state_explore(&after);
 		after = state_with(state_with(*state, set, &begun, "store"), part, &done, "finish");
-		demand(vq_decide(ring_of(&after, set, NULL)).lack == VQ_LACK_NOTHING
-		    || vq_decide(ring_of(state, set, NULL)).lack != VQ_LACK_NOTHING, &after,
+		demand(vq_decide(ring_of(&after, set, nullptr)).lack == VQ_LACK_NOTHING
+		    || vq_decide(ring_of(state, set, nullptr)).lack != VQ_LACK_NOTHING, &after,
 		    "have lost quorum by their own change", set);
 		state_explore(&after);
 	}
@@ -155,9 +155,9 @@ ring_explore(const struct state *before, unsigned int set, unsigned int stay)
 			state.left[i] = stay >> i & 1 ? (state.left[i] | set) & ~stay : 0;
 	}
 	state_explore(&state);
-	if (vq_propose(&settings, ring_of(&state, stay, NULL), false, &next))
+	if (vq_propose(&settings, ring_of(&state, stay, nullptr), false, &next))
 		change_explore(&state, stay, next);
-	if (vq_propose(&settings, ring_of(&state, stay, NULL), true, &shrunk)
+	if (vq_propose(&settings, ring_of(&state, stay, nullptr), true, &shrunk)
 	    && !vq_voters_equal(&shrunk, &next))
 		change_explore(&state, stay, shrunk);
 }

@@ -103,7 +103,7 @@ START_TEST(votes_by_reload)
 
 	separate(world, "3", 1);
 	ck_assert(node_of(world, 1)->quorum.quorate);
-	key_add(world, "nodelist.node.2.quorum_votes", 3, NULL);
+	key_add(world, "nodelist.node.2.quorum_votes", 3, nullptr);
 	reload_without(world, 0);
 	ck_assert(!node_of(world, 1)->quorum.quorate);
 	ck_assert_uint_eq(node_of(world, 2)->quorum.expected_votes, 5);
@@ -236,7 +236,7 @@ START_TEST(device_taken_over)
 {
 	struct world *world = world_new("11", "quorum.device.votes", 1);
 	struct cs_host *node = node_of(world, 1);
-	struct cs_conn later = { NULL };
+	struct cs_conn later = { nullptr };
 
 	ck_assert(cluster_device(node, true));
 	ck_assert_int_eq(cs_engine_descriptor.conn_open(node->instance, &later), 0);
@@ -482,7 +482,7 @@ START_TEST(two_node_with_other_votes)
 {
 	struct world *world = world_new(_i % 2 == 0 ? "11" : "21", "quorum.two_node", 1);
 
-	key_add(world, "quorum.expected_votes", (uint32_t) _i / 2, NULL);
+	key_add(world, "quorum.expected_votes", (uint32_t) _i / 2, nullptr);
 	reload_without(world, 0);
 	separate(world, "1", 1);
 	ck_assert(node_of(world, 1)->quorum.quorate && node_of(world, 2)->quorum.quorate);
@@ -558,12 +558,8 @@ START_TEST(quorum_ends_with_the_leases)
 END_TEST
 
 static int
-keep_hangs(struct cs_host *host, const char *name, const void *data, size_t len)
+keep_hangs(struct cs_host *, const char *, const void *, size_t)
 {
-	(void) host;
-	(void) name;
-	(void) data;
-	(void) len;
 	return 0;
 }
 

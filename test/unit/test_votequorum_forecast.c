@@ -121,13 +121,11 @@ END_TEST
 static char wait_lines[1024];
 
 static void __attribute__((format(printf, 3, 4)))
-wait_line_add(const struct cs_host *host, int priority, const char *format, ...)
+wait_line_add(const struct cs_host *, int, const char *format, ...)
 {
 	const size_t used = strlen(wait_lines);
 	va_list arguments;
 
-	(void) host;
-	(void) priority;
 	if (strstr(format, "Quorum waits for") != format)
 		return;
 	va_start(arguments, format);
@@ -142,9 +140,8 @@ no_lease_ns(const struct cs_host *host, uint32_t node_id)
 }
 
 static uint64_t
-never_flowed_ns(const struct cs_host *host)
+never_flowed_ns(const struct cs_host *)
 {
-	(void) host;
 	return 0;
 }
 

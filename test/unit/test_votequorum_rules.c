@@ -25,7 +25,7 @@ struct view {
 static void
 file_read(struct view *v, const char *nodes, const char *text)
 {
-	struct vq_keys keys = { .has_device = strstr(text, "device") != NULL };
+	struct vq_keys keys = { .has_device = strstr(text, "device") != nullptr };
 	const char *tie = strstr(text, "tie=");
 	char name[64];
 
@@ -36,10 +36,10 @@ file_read(struct view *v, const char *nodes, const char *text)
 		    strchr(vq_key_names[i], '.') + 1);
 		const char *at = strstr(text, name);
 
-		if (at != NULL && (at == text || at[-1] == ' '))
+		if (at != nullptr && (at == text || at[-1] == ' '))
 			keys.number[i] = (struct vq_number) { true, (uint32_t) (at[len] - '0') };
 	}
-	if (tie != NULL) {
+	if (tie != nullptr) {
 		keys.number[VQ_KEY_TIE_BREAKER] = (struct vq_number) { true, 1 };
 		(void) snprintf(keys.tie_nodes, sizeof keys.tie_nodes, "%s", tie + strlen("tie="));
 	}

@@ -120,16 +120,16 @@ START_TEST(example_is_decided_by_its_rule)
 {
 	const struct example *e = &examples[_i];
 	const struct vq_voters base = voters_make(&e->base, BASE_FILE, 0);
-	const struct vq_voters file = e->file.nodes != NULL
+	const struct vq_voters file = e->file.nodes != nullptr
 	    ? voters_make(&e->file, PROPOSED_FILE, 0) : base;
 	struct vq_ring ring = { .record.current = base, .raised_votes = e->raised_votes,
 	    .witness_file = e->has_witness_vote ? BASE_FILE : 0, .wait_for_all = e->wait_for_all,
 	    .too_many_files = e->too_many_files };
 	struct vq_result result;
 
-	if (e->current.nodes != NULL)
+	if (e->current.nodes != nullptr)
 		ring.record.current = voters_make(&e->current, BASE_FILE, 1);
-	if (e->next.nodes != NULL)
+	if (e->next.nodes != nullptr)
 		ring.record.next = voters_make(&e->next, BASE_FILE, ring.record.current.epoch + 1);
 	vq_file_add(&ring, &file);
 	members_add(&ring, e->members, file.file);
@@ -177,7 +177,7 @@ is_consistent(const struct vq_ring *ring, const struct vq_result *result)
 		return false;
 	if (is_quorate != satisfies_a_set(result->set_rule))
 		return false;
-	if (is_quorate && !vq_holds(ring, NULL, /* device= */ true))
+	if (is_quorate && !vq_holds(ring, nullptr, /* device= */ true))
 		return false;
 	return result->set_rule != VQ_RULE_MAJORITY
 	    || 2 * vq_members_votes(ring, current) > current->expected_votes;

@@ -27,7 +27,7 @@ static const struct {
 static unsigned int
 level_received(uint16_t flags, uint64_t counter)
 {
-	uint8_t frame[TOTEM_HEADER_BYTES + WIRE_RING_ID_BYTES] = { 0 };
+	uint8_t frame[TOTEM_HEADER_BYTES + WIRE_RING_ID_BYTES] = {};
 	struct wire_header header = { .version = WIRE_VERSION, .type = WIRE_HEARTBEAT,
 	    .flags = flags, .sender = 1, .incarnation = 1, .counter = counter };
 
@@ -87,7 +87,7 @@ node_start(void)
 	const struct totem_config config = { .node_id = 1, .incarnation = 1, .cluster_hash = 7,
 	    .frame_bytes_max = 1200, .peers = peers, .peer_count = 2 };
 	struct reaction reaction = { .answers = 0 };
-	struct totem *t = NULL;
+	struct totem *t = nullptr;
 
 	ck_assert_int_eq(totem_new(&config, &t), 0);
 	totem_start(t, SEC_NS);
@@ -105,13 +105,13 @@ header_of(uint32_t sender, uint16_t flags)
 static struct reaction
 frame_give(struct totem *t, uint64_t now_ns, struct wire_header header)
 {
-	uint8_t frame[TOTEM_HEADER_BYTES + 9] = { 0 };
+	uint8_t frame[TOTEM_HEADER_BYTES + 9] = {};
 	struct reaction reaction = { .answers = 0 };
 
 	wire_seal(frame, sizeof frame, &header);
 	/* The host would otherwise take the frame as a sign of another key. */
 	ck_assert(!totem_version_differs(frame, sizeof frame));
-	reaction.drop = totem_datagram(t, now_ns, frame, sizeof frame, NULL);
+	reaction.drop = totem_datagram(t, now_ns, frame, sizeof frame, nullptr);
 	outputs_take(t, &reaction);
 	frame[4]++;
 	ck_assert(totem_version_differs(frame, sizeof frame));

@@ -150,11 +150,10 @@ qb_loop_timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t span
 }
 
 int32_t
-qb_loop_timer_del(qb_loop_t *loop, qb_loop_timer_handle handle)
+qb_loop_timer_del(qb_loop_t *, qb_loop_timer_handle handle)
 {
-	(void) loop;
 	if (handle == timer_ns)
-		timer_fire = NULL;
+		timer_fire = nullptr;
 	return 0;
 }
 
@@ -165,15 +164,13 @@ shell_now_ns(void)
 }
 
 void
-shell_wake(struct shell *shell)
+shell_wake(struct shell *)
 {
-	(void) shell;
 }
 
 void
-shell_turned(struct shell *shell)
+shell_turned(struct shell *)
 {
-	(void) shell;
 }
 
 void
@@ -191,9 +188,8 @@ totem_holders_stored(struct totem *t, uint64_t now_ns, bool stored)
 }
 
 static void
-on_storage(void *host, int error)
+on_storage(void *, int error)
 {
-	(void) host;
 	told_error = error;
 	told_count++;
 }
@@ -214,8 +210,8 @@ START_TEST(the_latest_number_goes_before_the_holders)
 	shell_storage_holders(&node, &(struct totem_holders) { .count = 0 });
 	shell_storage_reserve(&node, 200);
 	shell_storage_reserve(&node, 300);
-	ck_assert(work_report(WAIT_MS) && reserved == 100 && timer_fire != NULL);
-	ck_assert(work_report(WAIT_MS) && reserved == 300 && timer_fire == NULL);
+	ck_assert(work_report(WAIT_MS) && reserved == 100 && timer_fire != nullptr);
+	ck_assert(work_report(WAIT_MS) && reserved == 300 && timer_fire == nullptr);
 	ck_assert_uint_eq(number_on_disk(), 300);
 	ck_assert(work_report(WAIT_MS) && holders_count == 1 && told_count == 0);
 }
@@ -234,7 +230,7 @@ START_TEST(requests_are_written_after_the_end)
 		ck_assert(work_report(WAIT_MS));
 	ck_assert_uint_eq(number_on_disk(), 200);
 	ck_assert(holders_file_read(dir, &file) && file.list.count == 1);
-	ck_assert(reserved == 0 && holders_count == 0 && timer_fire == NULL);
+	ck_assert(reserved == 0 && holders_count == 0 && timer_fire == nullptr);
 }
 END_TEST
 

@@ -104,7 +104,7 @@ change(struct world *world, uint32_t about, enum totem_cause cause, const char *
 	text(world, SITE_SYNC_BEGUN, 0, 0, 0, engine, strlen(engine));
 	world->now_ns += 250 * US;
 	record_event(&recorder_events, SITE_SYNC_COMPLETED, world->now_ns, 0, 0);
-	record_event(&recorder_events, SITE_QUORUM, world->now_ns, 0, strchr(ids, '1') != NULL);
+	record_event(&recorder_events, SITE_QUORUM, world->now_ns, 0, strchr(ids, '1') != nullptr);
 	record_event(&recorder_events, SITE_STALLED, world->now_ns, 0,
 	    world->flow_ns == 0 ? 0 : world->now_ns - world->flow_ns);
 	world->flow_ns = world->now_ns;
@@ -134,7 +134,7 @@ story(struct world *world, unsigned long count)
 	text(world, SITE_KEY, 4, 0, 0, key, strlen(key));
 	if (world->node == 2)
 		record_text(&recorder_events, SITE_NODE_NAME, world->now_ns, 2,
-		    (const uint64_t [CS_RECORD_VALUES]) { 0 }, name, strlen(name));
+		    (const uint64_t [CS_RECORD_VALUES]) {}, name, strlen(name));
 	change(world, world->node, TOTEM_CAUSE_START, "1 2 3 4");
 	for (uint32_t node = 1; node <= NODES; node++) {
 		if (node != world->node)
@@ -208,9 +208,9 @@ main(int argc, char **argv)
 	struct cs_record_head *head = calloc(1, bytes);
 	FILE *to;
 
-	if (argc != 4 || head == NULL || recorder_attach(head, &config) < 0)
+	if (argc != 4 || head == nullptr || recorder_attach(head, &config) < 0)
 		return 1;
-	world.node = (uint32_t) strtoul(argv[1], NULL, 10);
+	world.node = (uint32_t) strtoul(argv[1], nullptr, 10);
 	recorder_identify(world.node, 1);
 	head->start_monotonic_ns = START_NS;
 	head->start_wall_ns = WALL_NS;
@@ -219,9 +219,9 @@ main(int argc, char **argv)
 	if (strcmp(argv[2], "ends") == 0)
 		story_of_ends(&world);
 	else
-		story(&world, strtoul(argv[2], NULL, 10));
+		story(&world, strtoul(argv[2], nullptr, 10));
 	to = fopen(argv[3], "we");
-	if (to == NULL || fwrite(head, 1, bytes, to) != bytes || fclose(to) != 0) {
+	if (to == nullptr || fwrite(head, 1, bytes, to) != bytes || fclose(to) != 0) {
 		perror(argv[3]);
 		return 1;
 	}

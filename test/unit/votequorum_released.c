@@ -14,7 +14,7 @@
 #include "exec/base/prng.h"
 #include "test/unit/votequorum_rings.h"
 
-#define RELEASED(name)	extern __typeof__(name) released_##name
+#define RELEASED(name)	extern typeof(name) released_##name
 #define SAME(name, ...)	same(name(__VA_ARGS__) == released_##name(__VA_ARGS__), #name)
 
 RELEASED(vq_decide);
@@ -61,8 +61,8 @@ static void
 ring_compare(const struct vq_ring *ring)
 {
 	results_compare(ring);
-	SAME(vq_holds, ring, NULL, true);
-	SAME(vq_holds, ring, NULL, false);
+	SAME(vq_holds, ring, nullptr, true);
+	SAME(vq_holds, ring, nullptr, false);
 	SAME(vq_may_change, ring);
 	SAME(vq_file_due, ring);
 	SAME(vq_is_whole, ring);
@@ -112,8 +112,8 @@ main(int argc, char **argv)
 
 	if (argc != 3)
 		return 2;
-	random_count = strtoull(argv[1], NULL, 10);
-	nodes_max = strtoull(argv[2], NULL, 10);
+	random_count = strtoull(argv[1], nullptr, 10);
+	nodes_max = strtoull(argv[2], nullptr, 10);
 	for (number = 1; number <= random_count; number++) {
 		rings_draw(number, &ring);
 		ring_compare(&ring);

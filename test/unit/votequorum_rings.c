@@ -84,7 +84,7 @@ set_edit(struct vq_voters *set, enum edit edit)
 		set->expected_votes -= set->expected_votes > 0;
 		set->count = 0;
 	}
-	if (set->tie_node != 0 && vq_voter_find(set, set->tie_node) == NULL)
+	if (set->tie_node != 0 && vq_voter_find(set, set->tie_node) == nullptr)
 		set->tie_node = set->count > 0 ? set->voter[0].node_id : 0;
 }
 

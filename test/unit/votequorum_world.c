@@ -18,8 +18,8 @@ key_add(struct world *world, const char *name, uint32_t number, const char *text
 	ck_assert_uint_lt(at, KEYS_MAX);
 	(void) snprintf(world->name[at], sizeof world->name[at], "%s", name);
 	world->key[at] = (struct key) { .name = world->name[at], .number = number,
-	    .type = text != NULL ? CS_VALUE_STRING : CS_VALUE_UINT32 };
-	if (text != NULL)
+	    .type = text != nullptr ? CS_VALUE_STRING : CS_VALUE_UINT32 };
+	if (text != nullptr)
 		world->key[at].text = strdup(text);
 }
 
@@ -34,12 +34,12 @@ world_new(const char *votes, const char *setting, uint32_t number)
 	key_add(world, "quorum.provider", 0, "corosync_votequorum");
 	for (uint32_t i = 0; votes[i] != '\0'; i++) {
 		(void) snprintf(name, sizeof name, "nodelist.node.%u.nodeid", i);
-		key_add(world, name, i + 1, NULL);
+		key_add(world, name, i + 1, nullptr);
 		(void) snprintf(name, sizeof name, "nodelist.node.%u.quorum_votes", i);
-		key_add(world, name, (uint32_t) (votes[i] - '0'), NULL);
+		key_add(world, name, (uint32_t) (votes[i] - '0'), nullptr);
 	}
-	key_add(world, setting, number, NULL);
-	if (strstr(setting, "device") != NULL)
+	key_add(world, setting, number, nullptr);
+	if (strstr(setting, "device") != nullptr)
 		key_add(world, "quorum.device.model", 0, "net");
 	for (uint32_t i = 0; votes[i] != '\0'; i++)
 		ck_assert(cluster_up(cluster_node(&world->cluster, i + 1, true)));
@@ -119,7 +119,7 @@ votes_set(struct world *world, uint32_t id, uint32_t votes)
 	struct cs_host *node = cluster_node(&world->cluster, 1, false);
 	const struct vq_wire_node ask = { .node_id = id, .votes = votes };
 	const struct cs_request request = { VQ_CALL_VOTES, &ask, sizeof ask };
-	struct cs_conn conn = { NULL };
+	struct cs_conn conn = { nullptr };
 
 	ck_assert_int_eq(cs_engine_descriptor.conn_open(node->instance, &conn), 0);
 	cs_engine_descriptor.request(node->instance, &conn, &request);
@@ -134,14 +134,14 @@ votes_set_beside(struct world *world, uint32_t votes, uint32_t expected)
 	struct cs_host *node = node_of(world, 2);
 	const struct vq_wire_number ask = { .number = expected };
 	const struct cs_request request = { VQ_CALL_EXPECTED, &ask, sizeof ask };
-	struct cs_conn conn = { NULL };
+	struct cs_conn conn = { nullptr };
 	struct message *late;
 
 	ck_assert_int_eq(cs_engine_descriptor.conn_open(node->instance, &conn), 0);
 	cs_engine_descriptor.request(node->instance, &conn, &request);
 	late = world->cluster.first;
-	ck_assert(late != NULL && late == world->cluster.last);
-	world->cluster.first = world->cluster.last = NULL;
+	ck_assert(late != nullptr && late == world->cluster.last);
+	world->cluster.first = world->cluster.last = nullptr;
 	ck_assert_int_eq(votes_set(world, 1, votes), CS_OK);
 	world->cluster.first = world->cluster.last = late;
 	messages_deliver(world);

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <getopt.h>
 #include <netdb.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,7 +55,7 @@ connect_daemon(corosync_cfg_handle_t *ret_handle)
 	cs_error_t error;
 
 	patience_begin("corosync-cfgtool");
-	PATIENCE_RETRY(error, corosync_cfg_initialize(ret_handle, NULL));
+	PATIENCE_RETRY(error, corosync_cfg_initialize(ret_handle, nullptr));
 	if (error == CS_OK)
 		return true;
 	trouble_say(error, "Could not initialize corosync configuration API error %d", (int) error);
@@ -102,11 +101,11 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 	cluster->shown = cluster->link_count == 0 ? 1 : 0;
 	for (size_t i = 0; i < cluster->link_count; i++)
 		cluster->shown |= 1u << cluster->link[i].link;
-	cluster->local = NULL;
+	cluster->local = nullptr;
 	for (size_t i = 0; i < cluster->count; i++)
 		if (cluster->node[i].local)
 			cluster->local = &cluster->node[i];
-	if (cluster->local == NULL)
+	if (cluster->local == nullptr)
 		cluster->local = &unknown;
 	/* The configuration may say which node this is before there is an address. */
 	if (cluster->local->local_address[0] == '\0')
@@ -126,7 +125,7 @@ link_select(struct cluster *cluster, const char *wanted)
 		const corosync_cfg_link_t *own = cluster_link(cluster, cluster->local->nodeid,
 		    number);
 		const char digit[] = { (char) ('0' + number), '\0' };
-		const char *address = own == NULL ? "" : own->address;
+		const char *address = own == nullptr ? "" : own->address;
 
 		if ((cluster->shown & 1u << number) == 0)
 			continue;
@@ -149,14 +148,14 @@ do_status(corosync_cfg_handle_t handle)
 
 	if (!cluster_get(handle, &cluster))
 		return 1;
-	if (given("-i") != NULL && !link_select(&cluster, given("-i")))
+	if (given("-i") != nullptr && !link_select(&cluster, given("-i")))
 		return 1;
-	if (given("--json") != NULL)
-		cluster_json(&cluster, given("-n") != NULL);
-	else if (given("-n") != NULL)
+	if (given("--json") != nullptr)
+		cluster_json(&cluster, given("-n") != nullptr);
+	else if (given("-n") != nullptr)
 		nodes_text(&cluster);
 	else
-		status_text(&cluster, given("-b") != NULL);
+		status_text(&cluster, given("-b") != nullptr);
 	return 0;
 }
 
@@ -177,7 +176,7 @@ do_addresses(corosync_cfg_handle_t handle)
 	}
 	for (int i = 0; i < count; i++)
 		if (getnameinfo((const void *) addresses[i].address, sizeof addresses[i].address,
-		    text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0)
+		    text, sizeof text, nullptr, 0, NI_NUMERICHOST) == 0)
 			(void) printf("%s%s", i > 0 ? " " : "", text);
 	(void) putchar('\n');
 	return 0;
@@ -240,7 +239,7 @@ do_shutdown(corosync_cfg_handle_t handle)
 	patience_end();
 	(void) printf("Shutting down corosync\n");
 	(void) fflush(stdout);	/* a shutdown may take seconds */
-	error = corosync_cfg_try_shutdown(handle, given("--force") != NULL
+	error = corosync_cfg_try_shutdown(handle, given("--force") != nullptr
 	    ? COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS : COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST);
 	if (error == CS_ERR_LIBRARY)
 		error = CS_OK;		/* it ended meanwhile */
@@ -254,7 +253,7 @@ do_shutdown(corosync_cfg_handle_t handle)
 static int
 do_service(corosync_cfg_handle_t handle)
 {
-	const bool loads = given("-l") != NULL;
+	const bool loads = given("-l") != nullptr;
 
 	return cfgtool_service(handle, loads, given(loads ? "-l" : "-u"), given("-v"));
 }
@@ -267,10 +266,9 @@ do_patience(corosync_cfg_handle_t handle)
 
 /* Options of the 1.x generation that have no meaning here. */
 static int
-do_nothing(corosync_cfg_handle_t handle)
+do_nothing(corosync_cfg_handle_t)
 {
-	(void) handle;
-	if (given("-r") != NULL) {
+	if (given("-r") != nullptr) {
 		(void) printf("This daemon uses a link again as soon as it works, so there is "
 		    "nothing to re-enable\n");
 		return 0;
@@ -283,30 +281,31 @@ do_nothing(corosync_cfg_handle_t handle)
 static int
 do_reload(corosync_cfg_handle_t handle)
 {
-	return cfgtool_reload(handle, given("--force") != NULL);
+	return cfgtool_reload(handle, given("--force") != nullptr);
 }
 
 /* --- options --- */
 
 static const struct row rows[] = {
-	{ "-s", "status", NULL, "this node's id, transport, links and the peers on them",
+	{ "-s", "status", nullptr, "this node's id, transport, links and the peers on them",
 	    .act = do_status },
-	{ "-b", "brief", NULL, "one line a link", .with = "-s" },
+	{ "-b", "brief", nullptr, "one line a link", .with = "-s" },
 	{ "-i", "if", "LINK", "this link only, by number or address", .with = "-s" },
-	{ "-n", "nodes", NULL, "the other nodes that are reachable, and the links to them",
+	{ "-n", "nodes", nullptr, "the other nodes that are reachable, and the links to them",
 	    .act = do_status },
 	{ "-a", "address", "NODEID", "addresses of a node", .act = do_addresses, .nodeids_max = 1 },
-	{ "--json", "json", NULL, "for programs", .with = "-s or -n" },
-	{ "-L", "reopen", NULL, "open the log files again, after they were rotated",
+	{ "--json", "json", nullptr, "for programs", .with = "-s or -n" },
+	{ "-L", "reopen", nullptr, "open the log files again, after they were rotated",
 	    .act = do_reopen },
-	{ "-R", "reload", NULL, "read corosync.conf again on all nodes", .act = do_reload },
+	{ "-R", "reload", nullptr, "read corosync.conf again on all nodes", .act = do_reload },
 	{ "--patience", "patience", "SECONDS", "all members tolerate long pauses for this time",
 	    .act = do_patience },
 	{ "-k", "kill", "NODEID", "stop the daemon of a node, so that it leaves the cluster",
 	    .act = do_kill, .nodeids_max = 1 },
-	{ "-H", "shutdown", NULL, "stop the daemon of this machine, if no program objects",
+	{ "-H", "shutdown", nullptr, "stop the daemon of this machine, if no program objects",
 	    .act = do_shutdown },
-	{ "--force", "force", NULL, "ignore objections, or skip the probes", .with = "-H or -R" },
+	{ "--force", "force", nullptr, "ignore objections, or skip the probes",
+	    .with = "-H or -R" },
 	{ "-l", "load", "SERVICE", "load a service engine into the daemon of this machine",
 	    .act = do_service },
 	{ "-u", "unload", "SERVICE", "unload it", .act = do_service },
@@ -315,7 +314,7 @@ static const struct row rows[] = {
 	{ "-c", .argument = "TYPE", .act = do_nothing, .offline = true },
 	{ "--ignore", "ignore", "ID[,ID]", "be deaf and mute to these nodes (to test applications)",
 	    .act = do_ignore, .nodeids_max = NODES_MAX },
-	{ "--hear-all", "hear-all", NULL, "take --ignore back", .act = do_ignore },
+	{ "--hear-all", "hear-all", nullptr, "take --ignore back", .act = do_ignore },
 	{ "-h", "help", .help = "this text" },
 };
 #define ROW_COUNT	(sizeof rows / sizeof rows[0])
@@ -329,7 +328,7 @@ given(const char *name)
 	for (size_t i = 0; i < ROW_COUNT; i++)
 		if (strcmp(rows[i].name, name) == 0)
 			return arguments[i];
-	return NULL;
+	return nullptr;
 }
 
 static int
@@ -343,14 +342,14 @@ usage(FILE *to)
 {
 	(void) fprintf(to, "usage: corosync-cfgtool [OPTION]...\n");
 	for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
-		const bool has_both = row_code(row) < LONG_ONLY && row->long_name != NULL;
+		const bool has_both = row_code(row) < LONG_ONLY && row->long_name != nullptr;
 		char names[64];
 
-		if (row->help == NULL)
+		if (row->help == nullptr)
 			continue;
 		(void) snprintf(names, sizeof names, "%s%s%s %s", row->name, has_both ? ", --" : "",
-		    has_both ? row->long_name : "", row->argument != NULL ? row->argument : "");
-		if (row->with != NULL)
+		    has_both ? row->long_name : "", row->argument != nullptr ? row->argument : "");
+		if (row->with != nullptr)
 			(void) fprintf(to, "  %-20s with %s: %s\n", names, row->with, row->help);
 		else
 			(void) fprintf(to, "  %-20s %s\n", names, row->help);
@@ -399,13 +398,13 @@ option_take(int code)
 		(void) fprintf(stderr, "Try corosync-cfgtool -h\n");
 		return false;
 	}
-	arguments[row - rows] = row->argument != NULL ? optarg : "";
-	if (row->act == NULL)
+	arguments[row - rows] = row->argument != nullptr ? optarg : "";
+	if (row->act == nullptr)
 		return true;
 	/* Of -s and -n the last one counts, as in the 3.x generation. */
-	if (action != NULL && action != row && action->act == do_status && row->act == do_status)
-		arguments[action - rows] = NULL;
-	else if (action != NULL && action != row) {
+	if (action != nullptr && action != row && action->act == do_status && row->act == do_status)
+		arguments[action - rows] = nullptr;
+	else if (action != nullptr && action != row) {
 		(void) fprintf(stderr, "Only one of %s and %s at a time\n", action->name,
 		    row->name);
 		return false;
@@ -418,19 +417,19 @@ static bool
 options_fit(void)
 {
 	for (size_t i = 0; i < ROW_COUNT; i++) {
-		if (arguments[i] == NULL || rows[i].with == NULL
-		    || (action != NULL && strstr(rows[i].with, action->name) != NULL))
+		if (arguments[i] == nullptr || rows[i].with == nullptr
+		    || (action != nullptr && strstr(rows[i].with, action->name) != nullptr))
 			continue;
 		(void) fprintf(stderr, "%s goes with %s\n", rows[i].name, rows[i].with);
 		return false;
 	}
-	if (given("--json") != NULL && given("-b") != NULL) {
+	if (given("--json") != nullptr && given("-b") != nullptr) {
 		(void) fprintf(stderr, "--json or -b, not both\n");
 		return false;
 	}
-	if (action == NULL)
+	if (action == nullptr)
 		usage(stderr);
-	return action != NULL;
+	return action != nullptr;
 }
 
 /* Fills the arguments of getopt_long(), which begin as zeros. */
@@ -438,13 +437,13 @@ static void
 getopt_fill(char *letters, struct option *longs)
 {
 	for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
-		if (row->long_name != NULL)
+		if (row->long_name != nullptr)
 			*longs++ = (struct option) { .name = row->long_name, .val = row_code(row),
-			    .has_arg = row->argument != NULL ? required_argument : no_argument };
+			    .has_arg = row->argument != nullptr ? required_argument : no_argument };
 		if (row_code(row) >= LONG_ONLY)
 			continue;
 		*letters++ = row->name[1];
-		if (row->argument != NULL)
+		if (row->argument != nullptr)
 			*letters++ = ':';
 	}
 }
@@ -458,7 +457,7 @@ main(int argc, char **argv)
 	int code, status;
 
 	getopt_fill(letters, longs);
-	while ((code = getopt_long(argc, argv, letters, longs, NULL)) != -1) {
+	while ((code = getopt_long(argc, argv, letters, longs, nullptr)) != -1) {
 		if (code == 'h') {
 			usage(stdout);
 			return 0;
@@ -467,7 +466,7 @@ main(int argc, char **argv)
 			return 1;
 	}
 	/* Scripts write "-s 0", and the 3.x generation ignores that word. */
-	if (optind < argc && given("-s") == NULL) {
+	if (optind < argc && given("-s") == nullptr) {
 		(void) fprintf(stderr, "Unknown argument %s\nTry corosync-cfgtool -h\n",
 		    argv[optind]);
 		return 1;

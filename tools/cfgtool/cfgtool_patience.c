@@ -42,10 +42,10 @@ long_silence_print(struct long_silence silence)
 
 	if (silence.until == 0)
 		return;
-	if (localtime_r(&until, &parts) != NULL)
+	if (localtime_r(&until, &parts) != nullptr)
 		(void) strftime(date, sizeof date, "%F %T %Z", &parts);
 	(void) printf("Patience: a node may be silent for %" PRIu32 " ms, until %s%s\n", silence.ms,
-	    date, until + 1 < time(NULL) ? " and until all members answer" : "");
+	    date, until + 1 < time(nullptr) ? " and until all members answer" : "");
 }
 
 static void
@@ -63,7 +63,7 @@ failure_say(cs_error_t error, const char *why)
 int
 cfgtool_patience(corosync_cfg_handle_t handle, const char *text)
 {
-	const unsigned long seconds = strtoul(text, NULL, 10);
+	const unsigned long seconds = strtoul(text, nullptr, 10);
 	char why[CFG_PATIENCE_WHY_LEN] = "";
 	cs_error_t error;
 	struct long_silence silence;

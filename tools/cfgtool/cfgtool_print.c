@@ -14,7 +14,7 @@ cluster_link(const struct cluster *cluster, unsigned int nodeid, unsigned int nu
 	for (size_t i = 0; i < cluster->link_count; i++)
 		if (cluster->link[i].nodeid == nodeid && cluster->link[i].link == number)
 			return &cluster->link[i];
-	return NULL;
+	return nullptr;
 }
 
 /* A reload between the two answers of the daemon can leave a node without links. */
@@ -24,7 +24,7 @@ link_of(const struct cluster *cluster, const corosync_cfg_node_t *node, unsigned
 	static const corosync_cfg_link_t none;
 	const corosync_cfg_link_t *link = cluster_link(cluster, node->nodeid, number);
 
-	return link == NULL ? &none : link;
+	return link == nullptr ? &none : link;
 }
 
 static bool
@@ -40,7 +40,7 @@ static const char *
 link_trouble(const corosync_cfg_node_t *node, const corosync_cfg_link_t *link)
 {
 	if (link->connected || node->ignored)
-		return NULL;
+		return nullptr;
 	if (node->local)
 		return "the link is not open on this node";
 	if (!link->enabled)
@@ -48,7 +48,7 @@ link_trouble(const corosync_cfg_node_t *node, const corosync_cfg_link_t *link)
 	if (link->rx_connected)
 		return "one direction only: packets to the node do not arrive";
 	return link->tx_connected ? "one direction only: packets from the node do not arrive"
-	    : NULL;
+	    : nullptr;
 }
 
 /* Scripts compare the lines about nodes and links, so each remark has a line of its own. */
@@ -57,7 +57,7 @@ remarks(const char *indent, const corosync_cfg_node_t *node, const corosync_cfg_
 {
 	const char *trouble = link_trouble(node, link);
 
-	if (trouble != NULL)
+	if (trouble != nullptr)
 		(void) printf("%s%s\n", indent, trouble);
 	if (link->loss_permille > 0)
 		(void) printf("%sloses %.1f %% of the packets to the node\n", indent,

@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_CFGTOOL_PRINT_H
 #define TOOLS_CFGTOOL_PRINT_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <corosync/cfg.h>

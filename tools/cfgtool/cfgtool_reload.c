@@ -24,10 +24,10 @@ char *
 reason_get(const char *key)
 {
 	cmap_handle_t handle;
-	char *reason = NULL;
+	char *reason = nullptr;
 
 	if (cmap_initialize(&handle) != CS_OK)
-		return NULL;
+		return nullptr;
 	(void) cmap_get_string(handle, key, &reason);
 	(void) cmap_finalize(handle);
 	return reason;
@@ -39,7 +39,7 @@ remark_print(const char *key, const char *heading)
 {
 	char *text = reason_get(key);
 
-	if (text != NULL)
+	if (text != nullptr)
 		(void) printf("%s%s\n", heading, text);
 	free(text);
 }
@@ -74,8 +74,8 @@ cfgtool_reload(corosync_cfg_handle_t handle, bool is_forced)
 		(void) printf("Done\n");
 		return 0;
 	}
-	reason = error == CS_ERR_ACCESS || error == CS_ERR_LIBRARY ? NULL : reason_get(WHY_KEY);
-	if (reason != NULL)
+	reason = error == CS_ERR_ACCESS || error == CS_ERR_LIBRARY ? nullptr : reason_get(WHY_KEY);
+	if (reason != nullptr)
 		(void) fprintf(stderr, "Could not reload configuration, nothing was changed (%s): "
 		    "%s\n", cs_strerror(error), reason);
 	else

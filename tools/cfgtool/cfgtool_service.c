@@ -55,21 +55,21 @@ static int
 load(corosync_cfg_handle_t handle, const char *service)
 {
 	cs_error_t error = order(corosync_cfg_service_load, handle, service);
-	char *state = NULL;
+	char *state = nullptr;
 	int status = 1;
 
 	if (error == CS_OK && order(corosync_cfg_service_load, handle, TALKS) == CS_ERR_EXIST) {
 		/* The daemon has the result.  The order is only repeated when the engine cmap does
 		 * not run, because the daemon would try again what has just failed. */
 		state = state_get(service);
-		if (state == NULL
+		if (state == nullptr
 		    && order(corosync_cfg_service_load, handle, service) == CS_ERR_EXIST)
 			state = strdup(RUNS);
 	}
 	patience_end();
-	if (state != NULL && strcmp(state, RUNS) == 0)
+	if (state != nullptr && strcmp(state, RUNS) == 0)
 		status = 0;
-	else if (state != NULL)
+	else if (state != nullptr)
 		(void) fprintf(stderr, "Could not load service: %s\n", state);
 	else if (error == CS_ERR_INVALID_PARAM || error == CS_ERR_NAME_TOO_LONG)
 		(void) fprintf(stderr, "Could not load service: '%s' is not the name of an engine. "
@@ -111,7 +111,7 @@ cfgtool_service(corosync_cfg_handle_t handle, bool to_load, const char *service,
     const char *version)
 {
 	(void) printf("%s service '%s' version '%s'\n", to_load ? "Loading" : "Unloading", service,
-	    version != NULL ? version : "0");
+	    version != nullptr ? version : "0");
 	(void) fflush(stdout);
 	return to_load ? load(handle, service) : unload(handle, service);
 }

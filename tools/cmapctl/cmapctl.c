@@ -65,17 +65,17 @@ value_get(cmap_handle_t cmap, const char *key, void **ret_data, size_t *ret_len,
 	size_t len = size;
 	cs_error_t error = CS_ERR_INVALID_PARAM;
 
-	if (data != NULL)
+	if (data != nullptr)
 		error = cmap_get(cmap, key, data, &len, ret_type);
 	while (error == CS_ERR_INVALID_PARAM) {	/* the first one, or too large */
 		void *more;
 
-		error = cmap_get(cmap, key, NULL, &len, NULL);
+		error = cmap_get(cmap, key, nullptr, &len, nullptr);
 		if (error != CS_OK)
 			return error;
 		size = len > 4096 ? len : 4096;
 		more = realloc(data, size);
-		if (more == NULL)
+		if (more == nullptr)
 			return CS_ERR_NO_MEMORY;
 		data = more;
 		len = size;
@@ -113,7 +113,7 @@ lists_latency(void)
 {
 	static const char *const off[] = { "no", "off", "false", "0" };
 	cmap_handle_t settings;
-	char *value = NULL;
+	char *value = nullptr;
 	bool lists = true;
 
 	if (cmap_initialize(&settings) != CS_OK)
@@ -139,7 +139,7 @@ show_prefix(cmap_handle_t cmap, struct print *print, const char *prefix, bool wi
 		return EXIT_FAILURE;
 	}
 	while (status == EXIT_SUCCESS
-	    && (error = cmap_iter_next(cmap, iteration, key, NULL, NULL)) == CS_OK)
+	    && (error = cmap_iter_next(cmap, iteration, key, nullptr, nullptr)) == CS_OK)
 		if (with_latency || strncmp(key, LATENCY_KEYS, strlen(LATENCY_KEYS)) != 0)
 			status = show_key(cmap, print, key, /* may_be_gone= */ true);
 	(void) cmap_iter_finalize(cmap, iteration);
@@ -257,30 +257,30 @@ option_take(struct options *options, int option)
 	for (size_t i = 0; i < sizeof letters; i++)
 		if (letters[i] == option) {
 			options->action = (enum action) i;
-			return NULL;
+			return nullptr;
 		}
 	switch (option) {
 	case 'b':
 		options->print.binary = true;
-		return NULL;
+		return nullptr;
 	case 'q':
 		options->print.quiet = true;
-		return NULL;
+		return nullptr;
 	case OPTION_JSON:
 		options->print.json = true;
-		return NULL;
+		return nullptr;
 	case 'm':
-		return map_parse(optarg, &options->map) ? NULL :
+		return map_parse(optarg, &options->map) ? nullptr :
 		    "invalid map name, must be 'default', 'icmap' or 'stats'";
 	case 'p':
 		options->action = LOAD;
 		options->file = optarg;
-		return NULL;
+		return nullptr;
 	case 'C':
 		options->action = CLEAR;
 		options->map = CMAP_MAP_STATS;
 		options->clear = optarg;
-		return clear_is_known(optarg) ? NULL :
+		return clear_is_known(optarg) ? nullptr :
 		    "argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'";
 	case 'h':
 		usage(stdout);
@@ -297,12 +297,12 @@ words_check(const struct options *options)
 
 	switch (options->action) {
 	case SHOW:
-		return NULL;
+		return nullptr;
 	case SET:
 		if (options->word_count == 0)
 			return missing;
 		if (options->word_count == 3)
-			return NULL;
+			return nullptr;
 		return options->word_count < 3 ? "At least 3 parameters are expected for set" :
 		    "Too many parameters for set; quote a value that contains blanks";
 	case GET:
@@ -310,12 +310,13 @@ words_check(const struct options *options)
 	case DELETE_PREFIX:
 	case FOLLOW:
 	case FOLLOW_PREFIX:
-		return options->word_count > 0 ? NULL : missing;
+		return options->word_count > 0 ? nullptr : missing;
 	case LOAD:
 	case CLEAR:
-		return options->word_count == 0 ? NULL : "This action takes no further parameters";
+		return options->word_count == 0
+		    ? nullptr : "This action takes no further parameters";
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Options may stand behind other words, but the value of a key may begin with a minus. */
@@ -323,24 +324,24 @@ static const char *
 options_parse(int argc, char **argv, struct options *options)
 {
 	static const struct option names[] = {
-		{ "json", no_argument, NULL, OPTION_JSON },
-		{ "help", no_argument, NULL, 'h' },
-		{ 0 },
+		{ "json", no_argument, nullptr, OPTION_JSON },
+		{ "help", no_argument, nullptr, 'h' },
+		{},
 	};
-	const char *wrong = NULL;
+	const char *wrong = nullptr;
 
-	while (optind < argc && wrong == NULL) {
+	while (optind < argc && wrong == nullptr) {
 		const bool is_value = options->action == SET && options->word_count == 2
 		    && (strcmp(argv[optind], "--") != 0 || optind + 1 == argc);
 		const int option = is_value ? -1 :
-		    getopt_long(argc, argv, "+hgsdDtTbqm:p:C:", names, NULL);
+		    getopt_long(argc, argv, "+hgsdDtTbqm:p:C:", names, nullptr);
 
 		if (option != -1)
 			wrong = option_take(options, option);
 		else if (optind < argc)
 			options->word[options->word_count++] = argv[optind++];
 	}
-	return wrong != NULL ? wrong : words_check(options);
+	return wrong != nullptr ? wrong : words_check(options);
 }
 
 int
@@ -352,12 +353,12 @@ main(int argc, char **argv)
 	cs_error_t error;
 	int status;
 
-	if (options.word == NULL) {
+	if (options.word == nullptr) {
 		fprintf(stderr, "%s: no memory\n", PROGRAM);
 		return EXIT_FAILURE;
 	}
 	wrong = options_parse(argc, argv, &options);
-	if (wrong != NULL) {
+	if (wrong != nullptr) {
 		fprintf(stderr, "%s\n", wrong);
 		return EXIT_FAILURE;
 	}

@@ -11,13 +11,11 @@
 #include "tools/common/quit.h"
 
 static void
-on_change(cmap_handle_t cmap, cmap_track_handle_t track, int32_t event, const char *key,
+on_change(cmap_handle_t, cmap_track_handle_t, int32_t event, const char *key,
     struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *user_data)
 {
 	const struct print *print = user_data;
 
-	(void) cmap;
-	(void) track;
 	if (event == CMAP_TRACK_DELETE)
 		print_change(print, "delete", key, &old_value);
 	else

@@ -22,7 +22,7 @@ static const char *const type_names[] = {
 static const char *
 type_name(cmap_value_types_t type)
 {
-	return type < TYPE_COUNT && type_names[type] != NULL ? type_names[type] : "unknown";
+	return type < TYPE_COUNT && type_names[type] != nullptr ? type_names[type] : "unknown";
 }
 
 bool
@@ -76,7 +76,7 @@ print_end(struct print *print)
 {
 	if (print->json)
 		json_print(print->keys, JSON_INDENTED);
-	print->keys = NULL;
+	print->keys = nullptr;
 }
 
 static void

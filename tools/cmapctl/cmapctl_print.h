@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_CMAPCTL_PRINT_H
 #define TOOLS_CMAPCTL_PRINT_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <corosync/cmap.h>

@@ -61,7 +61,7 @@ file_read(const char *path, struct value *value)
 	FILE *file = is_stdin ? stdin : fopen(path, "re");
 	bool failed;
 
-	if (file == NULL) {
+	if (file == nullptr) {
 		fprintf(stderr, "Can't open input file %s: %s\n", path, strerror(errno));
 		return false;
 	}
@@ -171,7 +171,7 @@ delete_prefix(cmap_handle_t cmap, const char *prefix)
 		fprintf(stderr, "Failed to initialize iteration. Error %s\n", cs_strerror(error));
 		return EXIT_FAILURE;
 	}
-	while ((error = cmap_iter_next(cmap, iteration, key, NULL, NULL)) == CS_OK)
+	while ((error = cmap_iter_next(cmap, iteration, key, nullptr, nullptr)) == CS_OK)
 		if (delete_key(cmap, key) != EXIT_SUCCESS)
 			status = EXIT_FAILURE;
 	(void) cmap_iter_finalize(cmap, iteration);
@@ -192,7 +192,7 @@ word_take(char **rest)
 
 	*rest = end + strspn(end, " \t");
 	if (end == word)
-		return NULL;
+		return nullptr;
 	*end = '\0';
 	return word;
 }
@@ -203,7 +203,7 @@ line_load(cmap_handle_t cmap, char *line)
 	char *rest = line;
 	const char *key = word_take(&rest), *type;
 
-	if (key == NULL)
+	if (key == nullptr)
 		return EXIT_SUCCESS;
 	if (strcmp(key, "^^") == 0) {	/* it would delete all keys */
 		fprintf(stderr, "A prefix is required after ^^\n");
@@ -214,7 +214,7 @@ line_load(cmap_handle_t cmap, char *line)
 	if (key[0] == '^')
 		return delete_key(cmap, key + 1);
 	type = word_take(&rest);
-	if (type == NULL || (rest[0] == '\0' && strcmp(type, "str") != 0)) {
+	if (type == nullptr || (rest[0] == '\0' && strcmp(type, "str") != 0)) {
 		fprintf(stderr, "Both type and value for key %s are required\n", key);
 		return EXIT_FAILURE;
 	}
@@ -234,7 +234,7 @@ load_file(cmap_handle_t cmap, const char *path)
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
 	bool good;
 
-	if (file == NULL) {
+	if (file == nullptr) {
 		fprintf(stderr, "Couldn't open file %s: %s\n", path, strerror(errno));
 		return EXIT_FAILURE;
 	}

@@ -12,7 +12,7 @@ void
 health_read(cmap_handle_t stats, const corosync_cfg_node_t *nodes, size_t count,
     unsigned int link, struct health *ret_health)
 {
-	char key[64], *why = NULL;
+	char key[64], *why = nullptr;
 
 	memset(ret_health, 0, sizeof *ret_health);
 	if (cmap_get_string(stats, "stats.srp.bypass_off", &why) != CS_OK)

@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_COMMON_HEALTH_H
 #define TOOLS_COMMON_HEALTH_H
-#include <stdbool.h>
 
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>

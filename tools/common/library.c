@@ -11,12 +11,12 @@ bool
 library_check(const char *program, const char *name)
 {
 	void *library = dlopen(name, RTLD_LAZY | RTLD_NOLOAD);
-	struct link_map *map = NULL;
+	struct link_map *map = nullptr;
 	bool ours;
 
-	if (library == NULL)
+	if (library == nullptr)
 		return true;	/* it has another name here */
-	ours = dlsym(library, "corosync_client_ipc") != NULL;
+	ours = dlsym(library, "corosync_client_ipc") != nullptr;
 	if (!ours && dlinfo(library, RTLD_DI_LINKMAP, &map) == 0)
 		(void) fprintf(stderr, "%s: the loader chose %s, a library of another corosync, "
 		    "which cannot talk to this daemon.  The right one belongs into %s: install it "

@@ -6,7 +6,6 @@
  */
 #ifndef TOOLS_LIBRARY_H
 #define TOOLS_LIBRARY_H
-#include <stdbool.h>
 
 /* Is the loaded library `name` one of ours?  If not, its path and the remedy go to standard error.
  */

@@ -41,9 +41,9 @@ line_fault(FILE *file, const char *line, size_t len, bool is_comment, bool is_fi
 		return strerror(errno);
 	if (!is_comment && strlen(line) < len)
 		return "it has a zero byte; if it is UTF-16, save it as UTF-8";
-	if (strchr(line, '\r') != NULL && (!is_comment || (is_first && file_has_ended(file))))
+	if (strchr(line, '\r') != nullptr && (!is_comment || (is_first && file_has_ended(file))))
 		return "a line ends with CR only; save it with LF or CR LF";
-	return len > LINE_BYTES_MAX ? "a line is too long" : NULL;
+	return len > LINE_BYTES_MAX ? "a line is too long" : nullptr;
 }
 
 bool
@@ -61,7 +61,7 @@ lines_read(FILE *file, const char *path, bool (*take)(char *line, void *data), v
 			text += strlen(BYTE_ORDER_MARK);
 		text += strspn(text, " \t");
 		fault = line_fault(file, line, len, text[0] == '#', is_first);
-		if (fault != NULL) {
+		if (fault != nullptr) {
 			fprintf(stderr, "Couldn't read file %s: %s\n", path, fault);
 			return false;
 		}

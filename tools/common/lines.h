@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_LINES_H
 #define TOOLS_LINES_H
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Calls `take` for each line that is neither empty nor a comment, without the blanks before it.  A

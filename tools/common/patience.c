@@ -16,9 +16,8 @@ static char words[160];
 static size_t words_len;
 
 static void
-on_alarm(int signal_number)
+on_alarm(int)
 {
-	(void) signal_number;
 	(void) !write(STDERR_FILENO, words, words_len);
 	_exit(EXIT_FAILURE);
 }
@@ -33,11 +32,11 @@ patience_begin(const char *program)
 	    "%u s: it is stopped or the machine is overloaded\n", program, PATIENCE_SECONDS);
 	words_len = strlen(words);
 	(void) sigemptyset(&action.sa_mask);
-	(void) sigaction(SIGALRM, &action, NULL);
+	(void) sigaction(SIGALRM, &action, nullptr);
 	/* The parent process may have blocked this signal. */
 	(void) sigemptyset(&alarms);
 	(void) sigaddset(&alarms, SIGALRM);
-	(void) sigprocmask(SIG_UNBLOCK, &alarms, NULL);
+	(void) sigprocmask(SIG_UNBLOCK, &alarms, nullptr);
 	(void) alarm(PATIENCE_SECONDS);
 }
 
@@ -50,5 +49,5 @@ patience_end(void)
 void
 patience_pause(void)
 {
-	(void) poll(NULL, 0, TRY_WAIT_MS);
+	(void) poll(nullptr, 0, TRY_WAIT_MS);
 }

@@ -3,7 +3,6 @@
  */
 #include <errno.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -32,7 +31,7 @@ quit_is_asked(void)
 
 	if (len < 0)
 		return errno != EINTR && errno != EAGAIN;
-	return len == 0 || memchr(text, 'q', (size_t) len) != NULL;
+	return len == 0 || memchr(text, 'q', (size_t) len) != nullptr;
 }
 
 cs_error_t

@@ -37,7 +37,7 @@ text_escaped_byte(const uint8_t *text, size_t len)
 
 	if (!text_is_escape(text, len))
 		return -1;
-	byte = (int) strtol((const char[]) { (char) text[2], (char) text[3], '\0' }, NULL, 16);
+	byte = (int) strtol((const char[]) { (char) text[2], (char) text[3], '\0' }, nullptr, 16);
 	if (byte == '\\') {
 		uint8_t plain[4] = { '\\' };
 

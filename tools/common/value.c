@@ -59,7 +59,7 @@ number_json(uint32_t type, const void *data, size_t len)
 	if (integer_size(type) > 0)
 		return json_new_uint(integer_load(type, &number));
 	if (!isfinite(real_of(type, number)))
-		return NULL;
+		return nullptr;
 	return json_new_decimal("%.17g", real_of(type, number));
 }
 
@@ -70,7 +70,7 @@ bytes_json(const void *data, size_t len)
 	char *digits = calloc(len + 1, 2);
 	json_object *string;
 
-	json_require(digits != NULL);
+	json_require(digits != nullptr);
 	for (size_t i = 0; i < len; i++)
 		(void) snprintf(digits + 2 * i, sizeof "ff", "%02x", bytes[i]);
 	string = json_new_string(digits);

@@ -13,7 +13,7 @@
 bool
 key_text_get(cmap_handle_t keys, const char *key, char *text, size_t size)
 {
-	char *found = NULL;
+	char *found = nullptr;
 
 	if (cmap_get_string(keys, key, &found) != CS_OK)
 		return false;

@@ -6,7 +6,6 @@
  */
 #ifndef TOOLS_COMMON_WITNESS_KEYS_H
 #define TOOLS_COMMON_WITNESS_KEYS_H
-#include <stdbool.h>
 
 #include <corosync/cmap.h>
 #include <corosync/util/json.h>

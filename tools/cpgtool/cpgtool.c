@@ -7,7 +7,6 @@
 #include <getopt.h>
 #include <inttypes.h>
 #include <netdb.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,10 +48,10 @@ delimiter_begins(const char *at, size_t left)
 {
 	const char *delimiter = options.delimiter;
 
-	for (size_t i = 0; delimiter != NULL && delimiter[i] != '\0'; i++)
+	for (size_t i = 0; delimiter != nullptr && delimiter[i] != '\0'; i++)
 		if (delimiter[i] != (i < left ? at[i] : delimiter[i - left]))
 			return false;
-	return delimiter != NULL;
+	return delimiter != nullptr;
 }
 
 static void
@@ -92,7 +91,7 @@ print_addresses(corosync_cfg_handle_t cfg, unsigned int node_id)
 		return;
 	for (int i = 0; i < count && i < ADDRESSES_MAX; i++)
 		if (getnameinfo((const void *) addresses[i].address, sizeof addresses[i].address,
-		    text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0)
+		    text, sizeof text, nullptr, 0, NI_NUMERICHOST) == 0)
 			printf("%s%s", i == 0 ? " (" : " ", text);
 	if (count > 0)
 		putchar(')');
@@ -101,7 +100,7 @@ print_addresses(corosync_cfg_handle_t cfg, unsigned int node_id)
 static void
 print_member(corosync_cfg_handle_t cfg, const struct cpg_iteration_description_t *member)
 {
-	if (options.delimiter != NULL) {
+	if (options.delimiter != nullptr) {
 		print_name(&member->group);
 		printf("%s%" PRIu32 "%s%" PRIu32 "\n", options.delimiter, member->pid,
 		    options.delimiter, member->nodeid);
@@ -129,21 +128,22 @@ print_groups(cpg_handle_t cpg, corosync_cfg_handle_t cfg)
 
 	patience_begin(PROGRAM);
 	error = cpg_iteration_initialize(cpg,
-	    options.names_only ? CPG_ITERATION_NAME_ONLY : CPG_ITERATION_ALL, NULL, &iteration);
+	    options.names_only ? CPG_ITERATION_NAME_ONLY : CPG_ITERATION_ALL, nullptr, &iteration);
 	patience_end();
 	if (error != CS_OK) {
 		trouble_say(error, "Could not list the groups");
 		return error;
 	}
-	if (options.delimiter != NULL && !options.names_only)
+	if (options.delimiter != nullptr && !options.names_only)
 		printf("GRP_NAME%sPID%sNODEID\n", options.delimiter, options.delimiter);
 	else if (!options.names_only)
 		printf("Group Name\t%10s\t%10s\n", "PID", "Node ID");
 	while ((error = cpg_iteration_next(iteration, &entry)) == CS_OK) {
 		if (options.names_only
-		    || (options.delimiter == NULL && (first || !same_name(&last, &entry.group)))) {
+		    || (options.delimiter == nullptr
+		    && (first || !same_name(&last, &entry.group)))) {
 			print_name(&entry.group);
-			fputs(options.delimiter != NULL ? options.delimiter : "\n", stdout);
+			fputs(options.delimiter != nullptr ? options.delimiter : "\n", stdout);
 		}
 		if (!options.names_only)
 			print_member(cfg, &entry);
@@ -151,7 +151,7 @@ print_groups(cpg_handle_t cpg, corosync_cfg_handle_t cfg)
 		first = false;
 	}
 	(void) cpg_iteration_finalize(iteration);
-	if (options.delimiter != NULL && options.names_only)
+	if (options.delimiter != nullptr && options.names_only)
 		putchar('\n');
 	if (error == CS_ERR_NO_SECTIONS)
 		return CS_OK;
@@ -163,15 +163,15 @@ static int
 options_parse(int argc, char **argv)
 {
 	static const struct option longs[] = {
-		{ "help", no_argument, NULL, 'h' },
-		{ NULL, 0, NULL, 0 },
+		{ "help", no_argument, nullptr, 'h' },
+		{ nullptr, 0, nullptr, 0 },
 	};
 	int option;
 
-	while ((option = getopt_long(argc, argv, "d:enh", longs, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "d:enh", longs, nullptr)) != -1) {
 		switch (option) {
 		case 'd':
-			options.delimiter = optarg[0] != '\0' ? optarg : NULL;
+			options.delimiter = optarg[0] != '\0' ? optarg : nullptr;
 			break;
 		case 'e':
 			options.raw = true;
@@ -207,13 +207,13 @@ main(int argc, char **argv)
 	if (!library_check(PROGRAM, "libcpg.so.4"))
 		return EXIT_FAILURE;
 	patience_begin(PROGRAM);
-	PATIENCE_RETRY(error, cpg_initialize(&cpg, NULL));
+	PATIENCE_RETRY(error, cpg_initialize(&cpg, nullptr));
 	if (error != CS_OK) {
 		trouble_say(error, "Could not initialize corosync cpg API error %d", (int) error);
 		return EXIT_FAILURE;
 	}
-	if (options.delimiter == NULL && !options.names_only
-	    && corosync_cfg_initialize(&cfg, NULL) != CS_OK)
+	if (options.delimiter == nullptr && !options.names_only
+	    && corosync_cfg_initialize(&cfg, nullptr) != CS_OK)
 		cfg = 0;	/* the list is worth having without addresses */
 	patience_end();
 	error = print_groups(cpg, cfg);

@@ -187,30 +187,32 @@ static int
 options_take(struct options *o, int argc, char **argv)
 {
 	static const struct option longs[] = {
-		{ "time", no_argument, NULL, 't' }, { "json", no_argument, NULL, 'j' },
-		{ "follow", no_argument, NULL, 'f' }, { "previous", required_argument, NULL, 'p' },
-		{ "instance", required_argument, NULL, 'i' },
-		{ "since", required_argument, NULL, OPTION_SINCE },
-		{ "until", required_argument, NULL, OPTION_UNTIL },
-		{ "timeline", required_argument, NULL, OPTION_TIMELINE },
-		{ "subsystem", required_argument, NULL, 's' },
-		{ "event", required_argument, NULL, 'e' },
-		{ "level", required_argument, NULL, 'l' },
-		{ "node", required_argument, NULL, 'n' },
-		{ "connection", required_argument, NULL, 'c' }, { "help", no_argument, NULL, 'h' },
-		{ "explain", no_argument, NULL, OPTION_EXPLAIN },
-		{ "cluster", no_argument, NULL, OPTION_CLUSTER },
-		{ "user", required_argument, NULL, OPTION_USER },
-		{ "wait", required_argument, NULL, OPTION_WAIT },
-		{ "export", no_argument, NULL, OPTION_EXPORT },
-		{ "crashes", no_argument, NULL, OPTION_CRASHES },
-		{ "report", optional_argument, NULL, OPTION_REPORT },
-		{ "version", no_argument, NULL, OPTION_VERSION }, { NULL, 0, NULL, 0 },
+		{ "time", no_argument, nullptr, 't' }, { "json", no_argument, nullptr, 'j' },
+		{ "follow", no_argument, nullptr, 'f' },
+		{ "previous", required_argument, nullptr, 'p' },
+		{ "instance", required_argument, nullptr, 'i' },
+		{ "since", required_argument, nullptr, OPTION_SINCE },
+		{ "until", required_argument, nullptr, OPTION_UNTIL },
+		{ "timeline", required_argument, nullptr, OPTION_TIMELINE },
+		{ "subsystem", required_argument, nullptr, 's' },
+		{ "event", required_argument, nullptr, 'e' },
+		{ "level", required_argument, nullptr, 'l' },
+		{ "node", required_argument, nullptr, 'n' },
+		{ "connection", required_argument, nullptr, 'c' },
+		{ "help", no_argument, nullptr, 'h' },
+		{ "explain", no_argument, nullptr, OPTION_EXPLAIN },
+		{ "cluster", no_argument, nullptr, OPTION_CLUSTER },
+		{ "user", required_argument, nullptr, OPTION_USER },
+		{ "wait", required_argument, nullptr, OPTION_WAIT },
+		{ "export", no_argument, nullptr, OPTION_EXPORT },
+		{ "crashes", no_argument, nullptr, OPTION_CRASHES },
+		{ "report", optional_argument, nullptr, OPTION_REPORT },
+		{ "version", no_argument, nullptr, OPTION_VERSION }, { nullptr, 0, nullptr, 0 },
 	};
 	static const char letters[] = "tjfp:i:s:e:l:n:c:h";
 	int option, r = 0;
 
-	while (r == 0 && (option = getopt_long(argc, argv, letters, longs, NULL)) != -1)
+	while (r == 0 && (option = getopt_long(argc, argv, letters, longs, nullptr)) != -1)
 		r = option_take(o, option);
 	for (; r == 0 && optind < argc; optind++) {
 		if (o->path_count == FILES_MAX) {
@@ -236,18 +238,18 @@ times_take(struct options *o, uint64_t last_ns)
 	};
 
 	for (size_t i = 0; i < 2; i++)
-		if (times[i].text != NULL
+		if (times[i].text != nullptr
 		    && !fplay_time_read(times[i].text, last_ns, times[i].ns)) {
 			(void) fprintf(stderr, "corosync-fplay: '%s' is no time; allowed: 14:05, "
 			    "14:05:09.5, '2026-12-23 14:05', @1766498709, -90s\n", times[i].text);
 			return false;
 		}
-	o->select.since_ago = o->since != NULL && o->since[strspn(o->since, " ")] == '-';
-	o->select.until_ago = o->until != NULL && o->until[strspn(o->until, " ")] == '-';
+	o->select.since_ago = o->since != nullptr && o->since[strspn(o->since, " ")] == '-';
+	o->select.until_ago = o->until != nullptr && o->until[strspn(o->until, " ")] == '-';
 	/* After midnight, 23:50 is a time of yesterday. */
-	if (o->since != NULL && o->select.since_ns > last_ns)
+	if (o->since != nullptr && o->select.since_ns > last_ns)
 		for (size_t i = 0; i < 2; i++)
-			if (times[i].text != NULL && *times[i].ns > last_ns)
+			if (times[i].text != nullptr && *times[i].ns > last_ns)
 				(void) fplay_time_read(times[i].text, last_ns - DAY_NS,
 				    times[i].ns);
 	return true;
@@ -279,7 +281,8 @@ file_add(struct fplay_merge *merge, const char *path, const struct options *o)
 		r = fplay_merge_add(merge, file);
 	if (r == 0 || (r == -EBADMSG && !o->follow && fplay_import_file(merge, path)))
 		return true;
-	(void) fprintf(stderr, "corosync-fplay: %s: %s%s\n", path, why != NULL ? why : strerror(-r),
+	(void) fprintf(stderr, "corosync-fplay: %s: %s%s\n", path,
+	    why != nullptr ? why : strerror(-r),
 	    r == -EBADMSG && o->path_count == 0 ? ".  That run has left no record, for example "
 	    "because the disk was full.  A larger number for --previous shows an older run" :
 	    r == -ENOENT ? missing_why(o) : r == -EACCES ? ".  Only root and the user of the "
@@ -292,7 +295,7 @@ static void
 run_say(const struct options *o, const struct fplay_file *file)
 {
 	static struct story story;
-	struct fplay_merge runs = { 0 };
+	struct fplay_merge runs = {};
 	const uint64_t start_ns = fplay_file_head(file)->start_wall_ns;
 	char text[64];
 	struct fplay_out out = { text, text + sizeof text };
@@ -341,10 +344,10 @@ files_add(struct fplay_merge *merge, const struct options *o)
 		return false;
 	if (o->explain)
 		fplay_fences_add(merge);
-	if (o->life == 0 && strstr(path, "/" CS_RECORD_NAME) == NULL)
+	if (o->life == 0 && strstr(path, "/" CS_RECORD_NAME) == nullptr)
 		(void) fprintf(stderr, "corosync-fplay: the present daemon has no record, or none "
 		    "has run since the start of the machine.  This is an earlier one: %s\n", path);
-	if (strstr(path, "/" CS_RECORD_NAME) == NULL)
+	if (strstr(path, "/" CS_RECORD_NAME) == nullptr)
 		run_say(o, merge->source[0].file);
 	return true;
 }
@@ -383,7 +386,7 @@ event_print(struct replay *replay, const struct fplay_event *event)
 static void
 silence_print(const struct fplay_file *file)
 {
-	uint64_t now_s = (uint64_t) time(NULL), last_s = fplay_file_last_ns(file) / 1000000000;
+	uint64_t now_s = (uint64_t) time(nullptr), last_s = fplay_file_last_ns(file) / 1000000000;
 
 	if (last_s != 0 && now_s > last_s + SILENCE_S && fplay_is_written(file))
 		(void) printf("The daemon of node %u runs, but has recorded nothing for %llu s: it "
@@ -406,7 +409,7 @@ end_print(const struct fplay_file *file, bool named)
 	for (size_t i = 0; fplay_file_doing(file, i, &event); i++) {
 		struct fplay_out out = { text, text + sizeof text };
 
-		if (event.site == NULL || h->end == CS_RECORD_STOPPED || cut_short)
+		if (event.site == nullptr || h->end == CS_RECORD_STOPPED || cut_short)
 			continue;
 		fplay_text(&out, &event);
 		(void) printf("%s of node %u %s: %.*s\n", event.thread, (unsigned int) h->node_id,
@@ -553,10 +556,10 @@ story_run(struct replay *replay, struct options *o)
 		(void) fprintf(stderr, "corosync-fplay: cannot write: %s\n", strerror(errno));
 		return EXIT_FAILURE;
 	}
-	for (size_t i = 0; o->timeline == NULL && i < replay->merge.count; i++)
+	for (size_t i = 0; o->timeline == nullptr && i < replay->merge.count; i++)
 		if (fplay_file_origin(replay->merge.source[i].file) == FPLAY_ORIGIN_FILE)
 			fplay_file_say(replay->merge.source[i].file, stderr);
-	return o->timeline != NULL ? timeline_run(replay) : EXIT_SUCCESS;
+	return o->timeline != nullptr ? timeline_run(replay) : EXIT_SUCCESS;
 }
 
 int
@@ -586,7 +589,7 @@ main(int argc, char **argv)
 		r = EXIT_FAILURE;
 	else if (options.export)
 		r = fplay_export(&replay.merge) ? EXIT_SUCCESS : EXIT_FAILURE;
-	else if (options.explain || options.timeline != NULL)
+	else if (options.explain || options.timeline != nullptr)
 		r = story_run(&replay, &options);
 	else
 		r = times_take(&options, fplay_merge_last_ns(&replay.merge)) ? replay_run(&replay)

@@ -128,7 +128,7 @@ fplay_import(struct fplay_merge *merge, FILE *answer, const char *host)
 	size_t good = 0, bytes;
 
 	rewind(answer);
-	for (int i = 0; i < 1000 && fgets(line, sizeof line, answer) != NULL; i++)
+	for (int i = 0; i < 1000 && fgets(line, sizeof line, answer) != nullptr; i++)
 		if (sscanf(line, "record %zu %7s", &bytes, state) == 2)
 			good += record_take(merge, answer, host, bytes,
 			    strcmp(state, "alive") == 0);
@@ -141,10 +141,10 @@ bool
 fplay_import_file(struct fplay_merge *merge, const char *path)
 {
 	struct stat st;
-	FILE *answer = stat(path, &st) == 0 && S_ISREG(st.st_mode) ? fopen(path, "re") : NULL;
-	const bool good = answer != NULL && fplay_import(merge, answer, path) > 0;
+	FILE *answer = stat(path, &st) == 0 && S_ISREG(st.st_mode) ? fopen(path, "re") : nullptr;
+	const bool good = answer != nullptr && fplay_import(merge, answer, path) > 0;
 
-	if (answer != NULL)
+	if (answer != nullptr)
 		(void) fclose(answer);
 	return good;
 }
@@ -155,7 +155,7 @@ static void
 key_take(struct node *node, const char *key, const char *value)
 {
 	if (strcasecmp(key, "nodeid") == 0)
-		node->id = strtoul(value, NULL, 0);
+		node->id = strtoul(value, nullptr, 0);
 	else if (strcasecmp(key, "name") == 0)
 		(void) snprintf(node->host[0], HOST_BYTES, "%s", value);
 	else if (strcasecmp(key, "memberaddr") == 0)
@@ -176,12 +176,12 @@ event_take(void *host, const struct config_event *event)
 	    && strcasecmp(event->section, "totem.interface.member") != 0
 	    && strcasecmp(event->section, "network.interface.member") != 0)
 		return 0;
-	if (event->key == NULL)
+	if (event->key == nullptr)
 		return ++c->count > NODES_MAX ? -E2BIG : 0;
 	(void) snprintf(value, sizeof value, "%.*s", (int) strcspn(event->value, "#"),
 	    event->value);
 	inner = config_unquote(config_trim(value));
-	key_take(&c->node[c->count - 1], event->key, inner != NULL ? inner : config_trim(value));
+	key_take(&c->node[c->count - 1], event->key, inner != nullptr ? inner : config_trim(value));
 	return 0;
 }
 
@@ -191,10 +191,10 @@ nodes_read(struct cluster *c, const char *path)
 {
 	const char *why = fplay_config_read(path, event_take, c);
 
-	if (why != NULL)
+	if (why != nullptr)
 		return why;
 	return c->count > NODES_MAX ? "it has too many nodes"
-	    : c->count == 0 ? "it has none" : NULL;
+	    : c->count == 0 ? "it has none" : nullptr;
 }
 
 /* --- fetching -------------------------------------------------------------------------------- */
@@ -219,9 +219,9 @@ sender_start(struct node *node, const char *const argv[])
 	posix_spawn_file_actions_t actions;
 	int r;
 
-	node->records = node->records != NULL ? node->records : tmpfile();
-	node->errors = node->errors != NULL ? node->errors : tmpfile();
-	if (node->records == NULL || node->errors == NULL
+	node->records = node->records != nullptr ? node->records : tmpfile();
+	node->errors = node->errors != nullptr ? node->errors : tmpfile();
+	if (node->records == nullptr || node->errors == nullptr
 	    || ftruncate(fileno(node->records), 0) < 0)
 		return -errno;
 	(void) lseek(fileno(node->records), 0, SEEK_SET);
@@ -231,7 +231,7 @@ sender_start(struct node *node, const char *const argv[])
 	(void) posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	(void) posix_spawn_file_actions_adddup2(&actions, fileno(node->records), STDOUT_FILENO);
 	(void) posix_spawn_file_actions_adddup2(&actions, fileno(node->errors), STDERR_FILENO);
-	r = posix_spawnp(&node->pid, argv[0], &actions, NULL, (char *const *) (uintptr_t) argv,
+	r = posix_spawnp(&node->pid, argv[0], &actions, nullptr, (char *const *) (uintptr_t) argv,
 	    environ);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	node->pid = r == 0 ? node->pid : 0;
@@ -244,7 +244,7 @@ ssh_start(const struct cluster *c, struct node *node)
 {
 	const char *argv[15] = { "ssh", "-T", "-C", "-o", "BatchMode=yes", "-o",
 	    "ConnectTimeout=5", "-l", c->user };
-	const char **rest = argv + (c->user != NULL ? 9 : 7), *host = "";
+	const char **rest = argv + (c->user != nullptr ? 9 : 7), *host = "";
 	char keys[HOST_BYTES + 64], alias[HOST_BYTES + 16];
 
 	while (host[0] == '\0' || host[0] == '-' || host[strspn(host, HOST_LETTERS)] != '\0') {
@@ -270,9 +270,9 @@ ssh_start(const struct cluster *c, struct node *node)
 static void
 node_close(const struct node *node)
 {
-	if (node->records != NULL)
+	if (node->records != nullptr)
 		(void) fclose(node->records);
-	if (node->errors != NULL)
+	if (node->errors != nullptr)
 		(void) fclose(node->errors);
 }
 
@@ -284,7 +284,7 @@ answer_take(struct fplay_merge *merge, struct node *node)
 	if (fplay_import(merge, node->records, node->host[node->next - 1]) > 0)
 		return;
 	rewind(node->errors);
-	for (int i = 0; i < 1000 && fgets(line, sizeof line, node->errors) != NULL; i++) {
+	for (int i = 0; i < 1000 && fgets(line, sizeof line, node->errors) != nullptr; i++) {
 		line[strcspn(line, "\r\n")] = '\0';
 		if (line[0] != '\0')
 			(void) snprintf(why, sizeof why, "%s", line);
@@ -323,11 +323,11 @@ own_fetch(struct fplay_merge *merge, const struct cluster *c)
 {
 	char self[PATH_MAX] = "";
 	const char *const argv[] = { "sudo", self, "--export",
-	    c->instance_option[0] != '\0' ? c->instance_option : NULL, NULL };
+	    c->instance_option[0] != '\0' ? c->instance_option : nullptr, nullptr };
 	struct node node = { .pid = 0 };
 
 	if (readlink("/proc/self/exe", self, sizeof self - 1) > 0 && sender_start(&node, argv) == 0
-	    && waitpid(node.pid, NULL, 0) > 0)
+	    && waitpid(node.pid, nullptr, 0) > 0)
 		(void) fplay_import(merge, node.records, "localhost");
 	node_close(&node);
 }
@@ -372,16 +372,16 @@ fplay_cluster_add(struct fplay_merge *merge, const char *instance, const char *u
 		return false;
 	}
 	(void) snprintf(used, sizeof used, "%.4000s/" FPLAY_USED_NAME, run);
-	if (getenv("COROSYNC_MAIN_CONFIG_FILE") == NULL && access(used, R_OK) == 0)
+	if (getenv("COROSYNC_MAIN_CONFIG_FILE") == nullptr && access(used, R_OK) == 0)
 		path = used;
 	why = nodes_read(&c, path);
-	if (why != NULL) {
+	if (why != nullptr) {
 		(void) fprintf(stderr, "corosync-fplay: --cluster needs the node list of %s: %s\n",
 		    path, why);
 		return false;
 	}
-	instance = instance != NULL ? instance : getenv("COROSYNC_INSTANCE");
-	if (instance != NULL)
+	instance = instance != nullptr ? instance : getenv("COROSYNC_INSTANCE");
+	if (instance != nullptr)
 		(void) snprintf(c.instance_option, sizeof c.instance_option, "--instance=%.64s",
 		    instance);
 	(void) snprintf(c.command, sizeof c.command, REMOTE_COMMAND, c.instance_option);

@@ -22,11 +22,11 @@ fplay_config_read(const char *file, config_event_fn on_event, void *host)
 	FILE *stream = fopen(file, "re");
 	size_t len;
 
-	if (stream == NULL)
+	if (stream == nullptr)
 		return strerror(errno);
 	len = fread(text, 1, sizeof text, stream);
 	(void) fclose(stream);
-	return config_parse(text, len, on_event, host, &error) == -EBADMSG ? error.text : NULL;
+	return config_parse(text, len, on_event, host, &error) == -EBADMSG ? error.text : nullptr;
 }
 
 /* The last of several equal keys counts. */
@@ -35,7 +35,7 @@ value_take(void *host, const struct config_event *event)
 {
 	struct search *search = host;
 
-	if (event->key != NULL && strcasecmp(event->section, search->section) == 0
+	if (event->key != nullptr && strcasecmp(event->section, search->section) == 0
 	    && strcasecmp(event->key, search->key) == 0)
 		(void) snprintf(search->value, sizeof search->value, "%s", event->value);
 	return 0;
@@ -50,7 +50,7 @@ fplay_config_path(const char *file, const char *section, const char *key, const 
 
 	(void) fplay_config_read(file, value_take, &search);
 	value = config_unquote(search.value);
-	value = value != NULL ? value : search.value;
+	value = value != nullptr ? value : search.value;
 	if (value[0] == '\0')
 		return;
 	(void) snprintf(path, PATH_MAX, "%.4000s%.64s", value, suffix);

@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_FPLAY_CRASHES_H
 #define TOOLS_FPLAY_CRASHES_H
-#include <stdbool.h>
 
 /* Prints their numbers for --previous, oldest first.  Returns false after an error message. */
 bool fplay_crashes_print(const char *instance);

@@ -25,7 +25,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 	struct story_pauses pauses = { .count = 0 }, stalls = { .count = 0 };
 	size_t count = 0;
 
-	for (const struct incident *one = story->incidents; one != NULL; one = one->next) {
+	for (const struct incident *one = story->incidents; one != nullptr; one = one->next) {
 		if (!fplay_incident_selected(story, select, one))
 			continue;
 		count++;

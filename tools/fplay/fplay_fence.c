@@ -24,18 +24,18 @@ static FILE *
 program_ask(const char *program, const char *first, const char *second, const char *third)
 {
 	const char *const argv[] = { "env", "TZ=UTC", "timeout", "--signal=KILL", "2", program,
-	    first, second, third, NULL };
+	    first, second, third, nullptr };
 	posix_spawn_file_actions_t actions;
 	FILE *answer = tmpfile();
 	pid_t pid;
 
-	if (answer == NULL || posix_spawn_file_actions_init(&actions) != 0)
+	if (answer == nullptr || posix_spawn_file_actions_init(&actions) != 0)
 		return answer;
 	(void) posix_spawn_file_actions_adddup2(&actions, fileno(answer), STDOUT_FILENO);
 	(void) posix_spawn_file_actions_adddup2(&actions, fileno(answer), STDERR_FILENO);
-	if (posix_spawnp(&pid, "env", &actions, NULL, (char *const *) (uintptr_t) argv,
+	if (posix_spawnp(&pid, "env", &actions, nullptr, (char *const *) (uintptr_t) argv,
 	    environ) == 0)
-		(void) waitpid(pid, NULL, 0);
+		(void) waitpid(pid, nullptr, 0);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	rewind(answer);
 	return answer;
@@ -50,12 +50,12 @@ requests_write(FILE *to)
 	    "--output=short-iso-precise");
 	char line[1024], action[16], target[72];
 
-	if (answer == NULL)
+	if (answer == nullptr)
 		return;
 	for (unsigned int count = 0; count < REQUESTS_MAX && fgets(line, sizeof line, answer);) {
 		const char *at = strstr(line, "Requesting peer fencing (");
 
-		if (at == NULL || strstr(at, "(duplicate)") != NULL
+		if (at == nullptr || strstr(at, "(duplicate)") != nullptr
 		    || sscanf(at, "%*[^(](%15[a-z]) targeting %71s", action, target) != 2)
 			continue;
 		(void) fprintf(to, REQUEST "action=\"%s\" target=\"%s\" time=\"%.10s %.15s\"/>\n",
@@ -73,10 +73,10 @@ fplay_fences_write(FILE *to)
 	unsigned int count = 0;
 	char line[1024];
 
-	if (answer == NULL)
+	if (answer == nullptr)
 		return;
-	while (fgets(line, sizeof line, answer) != NULL)
-		if (strstr(line, ELEMENT) != NULL && count++ < FENCES_MAX)
+	while (fgets(line, sizeof line, answer) != nullptr)
+		if (strstr(line, ELEMENT) != nullptr && count++ < FENCES_MAX)
 			(void) fprintf(to, "%.*s\n", (int) strcspn(line, "\n"), line);
 	(void) fclose(answer);
 	if (count > 0)
@@ -91,7 +91,7 @@ attribute(const char *line, const char *name, char *text, size_t size)
 	const int len = snprintf(start, sizeof start, " %s=\"", name);
 	const char *at = strstr(line, start);
 
-	at = at == NULL ? "" : at + len;
+	at = at == nullptr ? "" : at + len;
 	(void) snprintf(text, size, "%.*s", (int) strcspn(at, "\""), at);
 	return text;
 }
@@ -104,7 +104,7 @@ time_read(const char *text)
 	char *rest = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
 	uint64_t ns = 0;
 
-	if (rest == NULL || tm.tm_year < 71 || tm.tm_year > 200)
+	if (rest == nullptr || tm.tm_year < 71 || tm.tm_year > 200)
 		return 0;
 	for (uint64_t unit = *rest == '.' ? SEC_NS / 10 : 0; unit > 0 && *++rest >= '0'
 	    && *rest <= '9'; unit /= 10)
@@ -119,18 +119,18 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 	struct fplay_fence f = { .source = source }, *more;
 	char text[64], *pid;
 
-	f.is_request = strstr(line, REQUEST) != NULL;
-	if (!f.is_request && strstr(line, ELEMENT) == NULL)
+	f.is_request = strstr(line, REQUEST) != nullptr;
+	if (!f.is_request && strstr(line, ELEMENT) == nullptr)
 		return;
 	f.wall_ns = time_read(attribute(line, f.is_request ? "time" : "completed", text,
 	    sizeof text));
-	f.blur_ns = strchr(text, '.') == NULL ? (int64_t) SEC_NS : 0;
+	f.blur_ns = strchr(text, '.') == nullptr ? (int64_t) SEC_NS : 0;
 	f.failed = strcmp(attribute(line, "status", text, sizeof text), "success") != 0;
 	(void) attribute(line, "target", f.target, sizeof f.target);
 	(void) attribute(line, "delegate", f.delegate, sizeof f.delegate);
 	(void) attribute(line, "origin", f.origin, sizeof f.origin);
 	pid = strrchr(attribute(line, "client", f.client, sizeof f.client), '.');
-	if (pid != NULL)
+	if (pid != nullptr)
 		*pid = '\0';
 	/* The action "on" lets a node reach its disks again. */
 	if (f.wall_ns == 0 || f.target[0] == '\0'
@@ -138,7 +138,7 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 	    || source >= merge->count)
 		return;
 	more = reallocarray(merge->fence, merge->fence_count + 1, sizeof f);
-	if (more == NULL)
+	if (more == nullptr)
 		return;
 	merge->fence = more;
 	more[merge->fence_count++] = f;
@@ -150,11 +150,11 @@ fplay_fences_add(struct fplay_merge *merge)
 	FILE *answer = tmpfile();
 	char line[1024];
 
-	if (answer == NULL)
+	if (answer == nullptr)
 		return;
 	fplay_fences_write(answer);
 	rewind(answer);
-	while (fgets(line, sizeof line, answer) != NULL)
+	while (fgets(line, sizeof line, answer) != nullptr)
 		fplay_fence_take(merge, line, 0);
 	(void) fclose(answer);
 }

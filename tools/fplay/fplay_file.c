@@ -67,10 +67,10 @@ u64(const struct fplay_file *file, uint64_t value)
 static int
 data_read(int fd, size_t size, uint8_t **ret_data, size_t *ret_len)
 {
-	uint8_t *data = *ret_data == NULL ? malloc(size + 1) : *ret_data;
+	uint8_t *data = *ret_data == nullptr ? malloc(size + 1) : *ret_data;
 	size_t len = 0;
 
-	if (data == NULL)
+	if (data == nullptr)
 		return -ENOMEM;
 	*ret_data = data;
 	while (len < size) {
@@ -128,7 +128,7 @@ head_take(struct fplay_file *file)
 	    || h->site_bytes < sizeof(struct cs_record_site)
 	    || h->ring_bytes < sizeof(struct cs_record_ring))
 		return "the head of the file is damaged (sizes)";
-	return NULL;
+	return nullptr;
 }
 
 /* Entries of a table that the file really has. */
@@ -150,7 +150,7 @@ sites_take(struct fplay_file *file)
 	file->site_count = table_count(file, h->sites_at, wanted, h->site_bytes);
 	file->missing_sites = h->site_count - file->site_count;
 	file->site = calloc(file->site_count + 1, sizeof *file->site);
-	if (file->site == NULL)
+	if (file->site == nullptr)
 		return -ENOMEM;
 	for (size_t i = 0; i < file->site_count; i++) {
 		struct cs_record_site *site = &file->site[i];
@@ -188,9 +188,9 @@ rings_take(struct fplay_file *file)
 	size_t count = table_count(file, h->rings_at,
 	    h->ring_count < RINGS_MAX ? h->ring_count : RINGS_MAX, h->ring_bytes);
 
-	if (file->ring == NULL) {
+	if (file->ring == nullptr) {
 		file->ring = calloc(count + 1, sizeof *file->ring);
-		if (file->ring == NULL)
+		if (file->ring == nullptr)
 			return -ENOMEM;
 		file->ring_count = count;
 		for (size_t i = 0; i < count; i++)
@@ -222,7 +222,7 @@ static int
 changes_read(struct fplay_file *file)
 {
 	const bool lives = fplay_is_alive(file);
-	uint8_t *again = NULL;
+	uint8_t *again = nullptr;
 	size_t len = 0;
 	bool changed = true;
 	int r = 0;
@@ -307,13 +307,13 @@ file_load(struct fplay_file *file, const char **ret_why)
 	/* With 32 bits, the file and the byte that data_read() adds may exceed a size_t. */
 	if (ckd_add(&(size_t) {}, st.st_size, 1))
 		return -EFBIG;
-	if (file->data != NULL && (size_t) st.st_size != file->len)
+	if (file->data != nullptr && (size_t) st.st_size != file->len)
 		return -ESTALE;
 	r = data_read(file->fd, (size_t) st.st_size, &file->data, &file->len);
 	if (r < 0)
 		return r;
 	*ret_why = head_take(file);
-	if (*ret_why != NULL)
+	if (*ret_why != nullptr)
 		return -EBADMSG;
 	r = sites_take(file);
 	if (r == 0)
@@ -330,7 +330,7 @@ fplay_file_open(const char *path, struct fplay_file **ret_file, const char **ret
 {
 	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
-	*ret_why = NULL;
+	*ret_why = nullptr;
 	return fd < 0 ? -errno : fplay_file_adopt(fd, path, ret_file, ret_why);
 }
 
@@ -340,14 +340,14 @@ fplay_file_adopt(int fd, const char *path, struct fplay_file **ret_file, const c
 	struct fplay_file *file = calloc(1, sizeof *file);
 	int r;
 
-	*ret_why = NULL;
-	if (file == NULL) {
+	*ret_why = nullptr;
+	if (file == nullptr) {
 		(void) close(fd);
 		return -ENOMEM;
 	}
 	file->path = strdup(path);
 	file->fd = fd;
-	r = file->path == NULL ? -ENOMEM : file_load(file, ret_why);
+	r = file->path == nullptr ? -ENOMEM : file_load(file, ret_why);
 	if (r < 0) {
 		(void) fplay_file_close(file);
 		return r;
@@ -375,15 +375,15 @@ fplay_file_renew(struct fplay_file *file)
 struct fplay_file *
 fplay_file_close(struct fplay_file *file)
 {
-	if (file == NULL)
-		return NULL;
+	if (file == nullptr)
+		return nullptr;
 	(void) close(file->fd);
 	free(file->site);
 	free(file->ring);
 	free(file->data);
 	free(file->path);
 	free(file);
-	return NULL;
+	return nullptr;
 }
 
 /* --- events ---------------------------------------------------------------------------------- */
@@ -391,17 +391,17 @@ fplay_file_close(struct fplay_file *file)
 bool
 fplay_file_next(struct fplay_file *file, struct fplay_event *ret_event)
 {
-	struct fplay_ring *first = NULL;
+	struct fplay_ring *first = nullptr;
 	const struct cs_record *record;
 
 	for (size_t i = 0; i < file->ring_count; i++) {
 		struct fplay_ring *ring = &file->ring[i];
 
 		if (fplay_ring_look(ring)
-		    && (first == NULL || ring->record.time_ns < first->record.time_ns))
+		    && (first == nullptr || ring->record.time_ns < first->record.time_ns))
 			first = ring;
 	}
-	if (first == NULL)
+	if (first == nullptr)
 		return false;
 	record = &first->record;
 	ret_event->file = file;
@@ -428,7 +428,7 @@ fplay_file_scan(struct fplay_file *file, void (*take)(void *, const struct fplay
 	struct fplay_event event;
 
 	file->ring = calloc(file->ring_count + 1, sizeof *file->ring);
-	if (file->ring == NULL) {
+	if (file->ring == nullptr) {
 		*file = before;
 		return -ENOMEM;
 	}
@@ -459,7 +459,7 @@ fplay_file_doing(const struct fplay_file *file, size_t ring, struct fplay_event 
 		return false;
 	doing = file->ring[ring].head.doing;
 	*ret_event = (struct fplay_event) { .file = file, .thread = file->ring[ring].head.name,
-	    .site = doing == 0 ? NULL : site_of(file, doing >> 48), .text = "",
+	    .site = doing == 0 ? nullptr : site_of(file, doing >> 48), .text = "",
 	    .value = { doing >> 32 & 0xffff, doing & 0xffffffff } };
 	return true;
 }
@@ -513,18 +513,18 @@ const char *
 fplay_file_name(const struct fplay_file *file, const char *names, size_t names_len, uint64_t value,
     size_t *ret_len)
 {
-	const char *at = NULL;
+	const char *at = nullptr;
 
-	for (size_t i = 1; i < file->site_count && at == NULL; i++)
+	for (size_t i = 1; i < file->site_count && at == nullptr; i++)
 		if (file->site[i].kind == CS_RECORD_KIND_NAMES
 		    && strlen(file->site[i].name) == names_len
 		    && memcmp(file->site[i].name, names, names_len) == 0)
 			at = file->site[i].text;
-	for (; at != NULL && value > 0; value--) {
+	for (; at != nullptr && value > 0; value--) {
 		at = strchr(at, '|');
-		at = at == NULL ? NULL : at + 1;
+		at = at == nullptr ? nullptr : at + 1;
 	}
-	if (at != NULL)
+	if (at != nullptr)
 		*ret_len = strcspn(at, "|");
 	return at;
 }
@@ -532,7 +532,7 @@ fplay_file_name(const struct fplay_file *file, const char *names, size_t names_l
 const struct cs_record_site *
 fplay_file_site(const struct fplay_file *file, size_t number)
 {
-	return number < file->site_count ? &file->site[number] : NULL;
+	return number < file->site_count ? &file->site[number] : nullptr;
 }
 
 void

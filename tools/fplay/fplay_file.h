@@ -7,7 +7,6 @@
  */
 #ifndef TOOLS_FPLAY_FILE_H
 #define TOOLS_FPLAY_FILE_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

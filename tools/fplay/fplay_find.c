@@ -35,7 +35,7 @@ default_directories(const char *instance, char ret_run[PATH_MAX], char ret_state
 	    instance);
 	if (geteuid() == 0)
 		return true;
-	if (xdg != NULL && xdg[0] == '/')
+	if (xdg != nullptr && xdg[0] == '/')
 		(void) snprintf(own, sizeof own, "%s/corosync%s%s", xdg, dash, instance);
 	else
 		(void) snprintf(own, sizeof own, "/tmp/corosync-%u%s%s", (unsigned int) geteuid(),
@@ -51,7 +51,7 @@ fplay_configuration(void)
 {
 	const char *path = getenv("COROSYNC_MAIN_CONFIG_FILE");
 
-	return path != NULL ? path : CS_SYSCONFDIR "/corosync/corosync.conf";
+	return path != nullptr ? path : CS_SYSCONFDIR "/corosync/corosync.conf";
 }
 
 bool
@@ -60,14 +60,14 @@ fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[P
 	const char *managed = getenv("STATE_DIRECTORY");
 	char used[PATH_MAX], suffix[64];
 
-	if (instance == NULL)
+	if (instance == nullptr)
 		instance = getenv("COROSYNC_INSTANCE");
-	if (instance == NULL)
+	if (instance == nullptr)
 		instance = "";
 	if (instance[strspn(instance, NAME_CHARACTERS)] != '\0'
 	    || !default_directories(instance, ret_run, ret_state))
 		return false;
-	if (managed != NULL && managed[0] == '/' && instance[0] == '\0')
+	if (managed != nullptr && managed[0] == '/' && instance[0] == '\0')
 		(void) snprintf(ret_state, PATH_MAX, "%.*s", (int) strcspn(managed, ":"), managed);
 	/* The file can name other directories.  The daemon adds the name of the instance. */
 	(void) snprintf(suffix, sizeof suffix, "%s%.60s", instance[0] != '\0' ? "-" : "", instance);
@@ -106,7 +106,7 @@ daemon_runs(const struct cs_record_head *h)
 	line[strcspn(line, "\n")] = '\0';
 	/* "4711 (corosync) S ...".  A dead process that nobody has waited for has the state Z. */
 	end = strrchr(line, ')');
-	return strstr(line, "corosync") != NULL && end != NULL && strncmp(end, ") Z", 3) != 0;
+	return strstr(line, "corosync") != nullptr && end != nullptr && strncmp(end, ") Z", 3) != 0;
 }
 
 /* All zero: the file has none. */
@@ -119,7 +119,7 @@ head_read(const char *path)
 
 	if (fd >= 0)
 		(void) close(fd);
-	return good ? head : (struct cs_record_head) { 0 };
+	return good ? head : (struct cs_record_head) {};
 }
 
 /* A user who may not look into a directory learns that from opening the file. */
@@ -127,7 +127,7 @@ bool
 fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
 {
 	char run[PATH_MAX], state[PATH_MAX];
-	uint64_t start[FPLAY_LIVES_MAX + 1] = { 0 };
+	uint64_t start[FPLAY_LIVES_MAX + 1] = {};
 	unsigned int number = 0;
 
 	if (!fplay_directories(instance, run, state))
@@ -177,10 +177,10 @@ fplay_is_written(const struct fplay_file *file)
 
 	(void) snprintf(path, sizeof path, "/proc/%u/maps",
 	    (unsigned int) fplay_file_head(file)->pid);
-	maps = stat(fplay_file_path(file), &st) == 0 ? fopen(path, "re") : NULL;
-	while (maps != NULL && !found && fgets(line, sizeof line, maps) != NULL)
+	maps = stat(fplay_file_path(file), &st) == 0 ? fopen(path, "re") : nullptr;
+	while (maps != nullptr && !found && fgets(line, sizeof line, maps) != nullptr)
 		found = sscanf(line, "%*s %*s %*s %*s %llu", &inode) == 1 && inode == st.st_ino;
-	if (maps != NULL)
+	if (maps != nullptr)
 		(void) fclose(maps);
 	return found;
 }

@@ -6,7 +6,6 @@
 #ifndef TOOLS_FPLAY_FIND_H
 #define TOOLS_FPLAY_FIND_H
 #include <limits.h>
-#include <stdbool.h>
 
 #include "tools/fplay/fplay_file.h"
 

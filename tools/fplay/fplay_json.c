@@ -34,9 +34,9 @@ static void
 layout_make(json_object *object, const struct fplay_members *members)
 {
 	struct layout *layout = calloc(1, sizeof *layout);
-	json_object *values = NULL;
+	json_object *values = nullptr;
 
-	json_require(layout != NULL);
+	json_require(layout != nullptr);
 	json_object_set_userdata(object, layout, json_object_free_userdata);
 	for (size_t i = 0; i < members->count; i++) {
 		const struct fplay_member *member = &members->member[i];
@@ -47,11 +47,11 @@ layout_make(json_object *object, const struct fplay_members *members)
 			values = json_add_object(object, key);
 		else
 			json_object_set_serializer(json_add(member->is_value ? values : object, key,
-			    json_new_uint(i)), gap_note, layout, NULL);
+			    json_new_uint(i)), gap_note, layout, nullptr);
 	}
 	layout->text = json_object_to_json_string_length(object, JSON_C_TO_STRING_NOSLASHESCAPE,
 	    &layout->len);
-	json_require(layout->text != NULL);
+	json_require(layout->text != nullptr);
 }
 
 static json_object *
@@ -59,7 +59,7 @@ child_get(json_object *parent, const char *key)
 {
 	json_object *child = json_object_object_get(parent, key);
 
-	return child != NULL ? child : json_add_object(parent, key);
+	return child != nullptr ? child : json_add_object(parent, key);
 }
 
 /* Events have the same members if they agree in the site's text and in having a peer.  All log
@@ -72,7 +72,7 @@ layout_get(json_object *layouts, const struct fplay_event *event,
 	json_object *object = event->site->kind == CS_RECORD_KIND_LOG ? child_get(group, "log")
 	    : child_get(child_get(group, "sites"), event->site->text);
 
-	if (json_object_get_userdata(object) == NULL)
+	if (json_object_get_userdata(object) == nullptr)
 		layout_make(object, members);
 	return json_object_get_userdata(object);
 }
@@ -83,7 +83,7 @@ string_write(FILE *to, const struct fplay_member *member)
 	json_object *string;
 
 	if (text_plain_len(member->text, member->len) == member->len
-	    && memchr(member->text, '"', member->len) == NULL) {
+	    && memchr(member->text, '"', member->len) == nullptr) {
 		(void) putc_unlocked('"', to);
 		(void) fwrite_unlocked(member->text, 1, member->len, to);
 		(void) putc_unlocked('"', to);

@@ -12,7 +12,7 @@ fplay_merge_add(struct fplay_merge *merge, struct fplay_file *file)
 	struct fplay_source *source = realloc(merge->source,
 	    (merge->count + 1) * sizeof *merge->source);
 
-	if (source == NULL) {
+	if (source == nullptr) {
 		(void) fplay_file_close(file);
 		return -ENOMEM;
 	}
@@ -28,13 +28,13 @@ fplay_merge_done(struct fplay_merge *merge)
 		(void) fplay_file_close(merge->source[i].file);
 	free(merge->source);
 	free(merge->fence);
-	*merge = (struct fplay_merge) { 0 };
+	*merge = (struct fplay_merge) {};
 }
 
 bool
 fplay_merge_next(struct fplay_merge *merge, struct fplay_event *ret_event)
 {
-	struct fplay_source *first = NULL;
+	struct fplay_source *first = nullptr;
 
 	if (merge->count == 1)
 		return fplay_file_next(merge->source[0].file, ret_event);
@@ -43,11 +43,11 @@ fplay_merge_next(struct fplay_merge *merge, struct fplay_event *ret_event)
 
 		if (!source->has_event)
 			source->has_event = fplay_file_next(source->file, &source->event);
-		if (source->has_event && (first == NULL
+		if (source->has_event && (first == nullptr
 		    || source->event.last_wall_ns < first->event.last_wall_ns))
 			first = source;
 	}
-	if (first == NULL)
+	if (first == nullptr)
 		return false;
 	*ret_event = first->event;
 	first->has_event = false;

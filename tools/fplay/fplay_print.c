@@ -108,10 +108,10 @@ static const char *
 field_next(const char **text, struct field *field, size_t *ret_len)
 {
 	const char *start = *text, *open = strchr(start, '{');
-	const char *close = open == NULL ? NULL : strchr(open, '}'), *colon;
+	const char *close = open == nullptr ? nullptr : strchr(open, '}'), *colon;
 
-	*field = (struct field) { 0 };
-	if (close == NULL) {
+	*field = (struct field) {};
+	if (close == nullptr) {
 		*ret_len = strlen(start);
 		*text = start + *ret_len;
 		return start;
@@ -120,9 +120,9 @@ field_next(const char **text, struct field *field, size_t *ret_len)
 	*text = close + 1;
 	field->name = open + 1;
 	colon = memchr(open, ':', (size_t) (close - open));
-	field->kind = colon == NULL ? close : colon + 1;
+	field->kind = colon == nullptr ? close : colon + 1;
 	field->kind_len = (size_t) (close - field->kind);
-	field->name_len = (size_t) ((colon == NULL ? close : colon) - field->name);
+	field->name_len = (size_t) ((colon == nullptr ? close : colon) - field->name);
 	return start;
 }
 
@@ -152,7 +152,7 @@ put_value(struct fplay_out *out, const struct fplay_event *event, const struct f
 		fplay_put_number(out, value, field->kind[0] == 'x' ? 16 : 10);
 	} else {
 		name = fplay_file_name(event->file, field->kind, field->kind_len, value, &len);
-		if (name == NULL)
+		if (name == nullptr)
 			fplay_put_number(out, value, 10);
 		else
 			put_escaped(out, name, len, json);
@@ -168,7 +168,7 @@ value_next(const struct fplay_event *event, const char **text, size_t *used, str
 
 	for (;;) {
 		(void) field_next(text, field, &len);
-		if (field->name == NULL)
+		if (field->name == nullptr)
 			return false;
 		if (is_node(field))
 			continue;
@@ -246,7 +246,7 @@ sentence(struct fplay_out *out, const struct fplay_event *event, bool json)
 {
 	const char *text = event->site->text, *before;
 	const char *end = text + strcspn(text, "|");	/* the rest is for programs only */
-	struct field field = { 0 };
+	struct field field = {};
 	size_t used = 0, len;
 
 	if (event->site->kind == CS_RECORD_KIND_LOG) {
@@ -262,7 +262,7 @@ sentence(struct fplay_out *out, const struct fplay_event *event, bool json)
 			break;
 		}
 		put_escaped(out, before, len, json);
-		if (field.name == NULL)
+		if (field.name == nullptr)
 			break;
 		if (is_node(&field))
 			fplay_put_number(out, event->node, 10);
@@ -291,7 +291,7 @@ fplay_put_time(struct fplay_out *out, uint64_t wall_ns)
 
 	if (seconds != known) {
 		text[0] = '\0';
-		if (localtime_r(&clock, &tm) != NULL)
+		if (localtime_r(&clock, &tm) != nullptr)
 			(void) strftime(text, sizeof text, "%Y-%m-%d %T", &tm);
 		known = seconds;
 	}
@@ -378,7 +378,7 @@ member_of_field(const struct fplay_event *event, const struct field *field, uint
 		member.text = fplay_file_name(event->file, field->kind, field->kind_len, value,
 		    &member.len);
 	}
-	member.type = member.text != NULL ? FPLAY_TEXT : FPLAY_NUMBER;
+	member.type = member.text != nullptr ? FPLAY_TEXT : FPLAY_NUMBER;
 	return member;
 }
 

@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_FPLAY_PRINT_H
 #define TOOLS_FPLAY_PRINT_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -47,7 +47,7 @@ file_begin(const struct work *work, const char *name)
 {
 	char path[PATH_MAX];
 
-	return path_of(work, name, path) ? fopen(path, "we") : NULL;
+	return path_of(work, name, path) ? fopen(path, "we") : nullptr;
 }
 
 /* --- programs ----------------------------------------------------------------------------- */
@@ -85,17 +85,17 @@ program_run(const struct work *work, const char *file, int patience_ms, const ch
 	if (strncmp(argv[0], "corosync", 8) != 0 || !proc_path_beside(argv[0], path, sizeof path)
 	    || access(path, X_OK) != 0)
 		(void) snprintf(path, sizeof path, "%s", argv[0]);
-	if (file != NULL && !path_of(work, file, output))
+	if (file != nullptr && !path_of(work, file, output))
 		return -1;
 	if (posix_spawn_file_actions_init(&actions) != 0)
 		return -1;
 	(void) posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-	if (file != NULL)
+	if (file != nullptr)
 		(void) posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, output, O_WRONLY
 		    | O_CREAT | O_APPEND, 0600);
-	if (file != NULL)
+	if (file != nullptr)
 		(void) posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
-	r = posix_spawnp(&pid, path, &actions, NULL, (char *const *) (uintptr_t) argv, environ);
+	r = posix_spawnp(&pid, path, &actions, nullptr, (char *const *) (uintptr_t) argv, environ);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	return r != 0 ? -1 : program_wait(pid, patience_ms);
 }
@@ -108,17 +108,17 @@ static char *
 secret_find(char *line)
 {
 	static const char *const words[] = { "key", "secret", "passw", "passphrase" };
-	char *first = NULL;
+	char *first = nullptr;
 
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
-		for (char *at = strcasestr(line, words[i]); at != NULL;
+		for (char *at = strcasestr(line, words[i]); at != nullptr;
 		    at = strcasestr(at + 1, words[i])) {
 			char *end = at + strlen(words[i]);
 
 			if ((i == 0 && strncasecmp(end, "file", 4) == 0)
 			    || end[strspn(end, " \t\r\n\"'}")] == '\0')
 				continue;
-			if (first == NULL || end < first)
+			if (first == nullptr || end < first)
 				first = end;
 		}
 	return first;
@@ -129,28 +129,28 @@ static bool
 configuration_add(struct work *work, const char *path, const char *name)
 {
 	FILE *from = fopen(path, "re"), *to;
-	char *line = NULL;
+	char *line = nullptr;
 	size_t size = 0;
 	ssize_t len;
 
-	if (from == NULL)
+	if (from == nullptr)
 		return false;
 	fplay_config_path(path, "logging", "logfile", "", work->logfile);
 	to = file_begin(work, name);
-	while (to != NULL && (len = getline(&line, &size, from)) > 0) {
+	while (to != nullptr && (len = getline(&line, &size, from)) > 0) {
 		char *secret = secret_find(line);
 
 		if (strlen(line) != (size_t) len) {
 			(void) fprintf(to, "# The rest is no plain text, and was left out.\n");
 			break;
 		}
-		if (secret != NULL)
+		if (secret != nullptr)
 			(void) fprintf(to, "%.*s: (removed)\n", (int) (secret - line), line);
 		else
 			(void) fputs(line, to);
 	}
 	free(line);
-	if (to != NULL)
+	if (to != nullptr)
 		(void) fclose(to);
 	(void) fclose(from);
 	return true;
@@ -167,7 +167,7 @@ configurations_add(struct work *work, const struct fplay_report *report)
 	if (report->path_count == 0) {
 		if (!fplay_directories(report->instance, run, state))
 			return there;
-	} else if (strrchr(report->path[0], '/') != NULL) {
+	} else if (strrchr(report->path[0], '/') != nullptr) {
 		(void) snprintf(run, sizeof run, "%.*s",
 		    (int) (strrchr(report->path[0], '/') - report->path[0]), report->path[0]);
 	}
@@ -185,24 +185,24 @@ file_add(const struct work *work, const char *from_path, const char *name, off_t
 	char block[65536];
 	size_t len;
 
-	if (from == NULL)
+	if (from == nullptr)
 		return false;
 	to = file_begin(work, name);
 	if (fseeko(from, 0, SEEK_END) == 0)
 		(void) fseeko(from, ftello(from) > max ? ftello(from) - max : 0, SEEK_SET);
-	while (to != NULL && (len = fread(block, 1, sizeof block, from)) > 0)
+	while (to != nullptr && (len = fread(block, 1, sizeof block, from)) > 0)
 		(void) fwrite(block, 1, len, to);
 	(void) fclose(from);
-	if (to != NULL)
+	if (to != nullptr)
 		(void) fclose(to);
-	return to != NULL;
+	return to != nullptr;
 }
 
 /* The file and its events as text. */
 static size_t
 record_add(const struct work *work, const char *path, unsigned int number)
 {
-	const char *const play[] = { "corosync-fplay", "--time", path, NULL };
+	const char *const play[] = { "corosync-fplay", "--time", path, nullptr };
 	char name[64];
 
 	(void) snprintf(name, sizeof name, "flight.%u.record", number);
@@ -224,7 +224,7 @@ records_add(const struct work *work, const struct fplay_report *report)
 	for (unsigned int i = 0; report->path_count == 0 && i <= LIVES_MAX; i++)
 		/* Without a present record, number 0 is the same as number 1. */
 		if (fplay_find(report->instance, i, path)
-		    && (i > 0 || strstr(path, "/" CS_RECORD_NAME) != NULL))
+		    && (i > 0 || strstr(path, "/" CS_RECORD_NAME) != nullptr))
 			count += record_add(work, path, i);
 	return count;
 }
@@ -264,10 +264,11 @@ log_add(const struct work *work, const char *instance)
 	bool there = false;
 	char unit[80];
 	const char *const journal[] = { "journalctl", "--no-pager", "-n", "5000", "-u", unit,
-	    NULL };
+	    nullptr };
 
-	(void) snprintf(unit, sizeof unit, "corosync%s%.40s", instance != NULL && *instance != '\0'
-	    ? "@" : "", instance != NULL ? instance : "");
+	(void) snprintf(unit, sizeof unit, "corosync%s%.40s",
+	    instance != nullptr && *instance != '\0' ? "@" : "",
+	    instance != nullptr ? instance : "");
 	if (work->logfile[0] != '\0' && file_add(work, work->logfile, "log.txt", LOG_BYTES))
 		there = true;
 	if (access("/run/systemd/system", F_OK) == 0
@@ -280,23 +281,23 @@ static bool
 work_begin(struct work *work)
 {
 	char host[65] = "node", path[PATH_MAX], when[32] = "";
-	time_t now = time(NULL);
+	time_t now = time(nullptr);
 	struct tm tm;
 
 	(void) gethostname(host, sizeof host - 1);
-	if (localtime_r(&now, &tm) != NULL)
+	if (localtime_r(&now, &tm) != nullptr)
 		(void) strftime(when, sizeof when, "%Y-%m-%d-%H%M%S", &tm);
 	(void) snprintf(work->dir, sizeof work->dir, "/tmp/corosync-report-XXXXXX");
 	(void) snprintf(work->name, sizeof work->name, "corosync-report-%s-%s", host, when);
-	return mkdtemp(work->dir) != NULL && path_of(work, "", path) && mkdir(path, 0700) == 0;
+	return mkdtemp(work->dir) != nullptr && path_of(work, "", path) && mkdir(path, 0700) == 0;
 }
 
 static int
 pack(const struct work *work, const char *archive)
 {
-	const char *const tar[] = { "tar", "-czf", archive, "-C", work->dir, work->name, NULL };
+	const char *const tar[] = { "tar", "-czf", archive, "-C", work->dir, work->name, nullptr };
 	mode_t before = umask(077);
-	int r = program_run(work, NULL, PACK_MS, tar);
+	int r = program_run(work, nullptr, PACK_MS, tar);
 
 	(void) umask(before);
 	return r;
@@ -320,7 +321,7 @@ int
 fplay_report_write(const struct fplay_report *report)
 {
 	struct work work = { .logfile = "" };
-	const char *const remove[] = { "rm", "-rf", work.dir, NULL };
+	const char *const remove[] = { "rm", "-rf", work.dir, nullptr };
 	char archive[PATH_MAX];
 	size_t records;
 	bool configuration, log;
@@ -333,12 +334,12 @@ fplay_report_write(const struct fplay_report *report)
 		return EXIT_FAILURE;
 	}
 	/* tar(1) takes what stands before a colon for a machine, unless there is a slash before. */
-	if (report->archive == NULL)
+	if (report->archive == nullptr)
 		(void) snprintf(archive, sizeof archive, "%s.tar.gz", work.name);
 	else
 		(void) snprintf(archive, sizeof archive, "%s%s",
-		    strchr(report->archive, '/') != NULL ? "" : "./", report->archive);
-	if (report->instance != NULL)		/* for the programs that ask the daemon */
+		    strchr(report->archive, '/') != nullptr ? "" : "./", report->archive);
+	if (report->instance != nullptr)		/* for the programs that ask the daemon */
 		(void) setenv("COROSYNC_INSTANCE", report->instance, 1);
 	records = records_add(&work, report);
 	configuration = configurations_add(&work, report);
@@ -346,7 +347,7 @@ fplay_report_write(const struct fplay_report *report)
 	statistics_add(&work);
 	log = log_add(&work, report->instance);
 	r = pack(&work, archive);
-	(void) program_run(&work, NULL, PACK_MS, remove);
+	(void) program_run(&work, nullptr, PACK_MS, remove);
 	if (r != 0) {
 		(void) fprintf(stderr, "corosync-fplay: %s could not be written\n", archive);
 		return EXIT_FAILURE;

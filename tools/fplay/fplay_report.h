@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_FPLAY_REPORT_H
 #define TOOLS_FPLAY_REPORT_H
-#include <stdbool.h>
 #include <stddef.h>
 
 struct fplay_report {

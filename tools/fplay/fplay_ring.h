@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_FPLAY_RING_H
 #define TOOLS_FPLAY_RING_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -59,7 +59,7 @@ zone_read(const char *text, long *ret_seconds)
 	const char *end = strptime(text, "%z", &tm);
 
 	*ret_seconds = tm.tm_gmtoff;
-	return end != NULL && *end == '\0';
+	return end != nullptr && *end == '\0';
 }
 
 bool
@@ -87,12 +87,12 @@ fplay_time_read(const char *text, uint64_t now_ns, uint64_t *ret_ns)
 		const char *at;
 		long zone_s;
 
-		if (localtime_r(&now, &tm) == NULL)
+		if (localtime_r(&now, &tm) == nullptr)
 			return false;
 		tm.tm_hour = tm.tm_min = tm.tm_sec = 0;
 		tm.tm_isdst = -1;
 		at = strptime(text, formats[i], &tm);
-		if (at == NULL)
+		if (at == nullptr)
 			continue;
 		*ret_ns = fraction_read(&at);
 		if (*at != '\0' && !zone_read(at, &zone_s))
@@ -133,8 +133,8 @@ site_word(const struct fplay_file *file, size_t number, bool subsystems)
 {
 	const struct cs_record_site *site = fplay_file_site(file, number);
 
-	if (site == NULL)
-		return NULL;
+	if (site == nullptr)
+		return nullptr;
 	return site->kind == CS_RECORD_KIND_NAMES ? "" : subsystems ? site->subsystem : site->name;
 }
 
@@ -145,7 +145,7 @@ word_known(const struct fplay_merge *merge, const char *word, size_t len, bool s
 
 	for (size_t i = 0; i < merge->count; i++)
 		for (size_t n = 1; (known = site_word(merge->source[i].file, n, subsystems))
-		    != NULL; n++)
+		    != nullptr; n++)
 			if (strlen(known) == len && strncasecmp(known, word, len) == 0)
 				return true;
 	return false;
@@ -157,7 +157,7 @@ words_print(const struct fplay_file *file, bool subsystems)
 {
 	const char *word, *separator = "";
 
-	for (size_t n = 1; (word = site_word(file, n, subsystems)) != NULL; n++) {
+	for (size_t n = 1; (word = site_word(file, n, subsystems)) != nullptr; n++) {
 		size_t first = 1;
 
 		while (strcmp(site_word(file, first, subsystems), word) != 0)
@@ -173,7 +173,7 @@ words_print(const struct fplay_file *file, bool subsystems)
 bool
 fplay_words_check(const struct fplay_merge *merge, const char *list, bool subsystems)
 {
-	while (list != NULL && *(list += strspn(list, ", ")) != '\0') {
+	while (list != nullptr && *(list += strspn(list, ", ")) != '\0') {
 		size_t len = strcspn(list, ", ");
 
 		if (!word_known(merge, list, len, subsystems)) {
@@ -193,7 +193,7 @@ is_listed(const char *list, const char *name)
 {
 	size_t len = strlen(name);
 
-	while (list != NULL && *list != '\0') {
+	while (list != nullptr && *list != '\0') {
 		size_t part;
 
 		list += strspn(list, ", ");
@@ -202,7 +202,7 @@ is_listed(const char *list, const char *name)
 			return true;
 		list += part;
 	}
-	return list == NULL;
+	return list == nullptr;
 }
 
 bool

@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_FPLAY_SELECT_H
 #define TOOLS_FPLAY_SELECT_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tools/fplay/fplay_merge.h"

@@ -296,7 +296,7 @@ nodes_within(struct nodes a, struct nodes b)
 static inline struct nodes
 nodes_of(unsigned int node)
 {
-	struct nodes set = { { 0 } };
+	struct nodes set = { {} };
 
 	nodes_add(&set, node);
 	return set;

@@ -108,17 +108,17 @@ site_find(struct timeline *t, const struct fplay_event *event, uint32_t *ret_ind
 
 	(void) snprintf(key.subsystem, sizeof key.subsystem, "%s", fplay_subsystem(event));
 	found = tfind(&key, &t->tree, site_compare);
-	if (found != NULL) {
+	if (found != nullptr) {
 		*ret_index = (*found)->index;
 		return 0;
 	}
 	if (t->site_count == SITES_MAX)
 		return -E2BIG;
 	site = malloc(sizeof *site);
-	if (site == NULL)
+	if (site == nullptr)
 		return -ENOMEM;
 	*site = key;
-	if (tsearch(site, &t->tree, site_compare) == NULL) {
+	if (tsearch(site, &t->tree, site_compare) == nullptr) {
 		free(site);
 		return -ENOMEM;
 	}
@@ -199,15 +199,15 @@ names_add(json_object *kinds, const struct site *site)
 	const char *at = site->site->text, *name, *end;
 	size_t len;
 
-	while ((at = strchr(at, ':')) != NULL && (end = strchr(++at, '}')) != NULL) {
+	while ((at = strchr(at, ':')) != nullptr && (end = strchr(++at, '}')) != nullptr) {
 		const size_t kind_len = (size_t) (end - at);
 		json_object *names;
 
 		name = fplay_file_name(site->file, at, kind_len, 0, &len);
-		if (kind_len < 2 || name == NULL)
+		if (kind_len < 2 || name == nullptr)
 			continue;
 		names = json_add_named(kinds, at, kind_len, json_checked(json_object_new_array()));
-		for (uint64_t i = 1; name != NULL; i++) {
+		for (uint64_t i = 1; name != nullptr; i++) {
 			json_append(names, json_new_text(name, len));
 			name = fplay_file_name(site->file, at, kind_len, i, &len);
 		}
@@ -245,7 +245,7 @@ losses_add(const struct timeline *t, json_object *losses)
 		const struct fact *f = &s->fact[i];
 		json_object *loss;
 
-		if (f->kind != FACT_LOSSY || f->incident == NULL || f->peer == STORY_NOBODY)
+		if (f->kind != FACT_LOSSY || f->incident == nullptr || f->peer == STORY_NOBODY)
 			continue;
 		loss = json_append(losses, json_new_object());
 		json_add_int(loss, "file", f->life - s->life);
@@ -271,7 +271,7 @@ spans_add(const struct timeline *t, json_object *spans)
 		const int64_t spared = f->kind == FACT_STALL ? f->change->spared : 0;
 		json_object *span;
 
-		if (kinds[f->kind] == NULL)
+		if (kinds[f->kind] == nullptr)
 			continue;
 		if (spared > 0 && f->to - f->from - spared < MS)
 			continue;
@@ -286,7 +286,7 @@ spans_add(const struct timeline *t, json_object *spans)
 static void
 incidents_add(const struct timeline *t, json_object *incidents)
 {
-	for (const struct incident *one = t->story->incidents; one != NULL; one = one->next) {
+	for (const struct incident *one = t->story->incidents; one != nullptr; one = one->next) {
 		json_object *incident;
 
 		if (!fplay_incident_selected(t->story, t->select, one))
@@ -305,7 +305,7 @@ doing_add(json_object *object, const struct fplay_file *file)
 	struct fplay_event event;
 
 	if (fplay_file_head(file)->end == CS_RECORD_STOPPED || fplay_is_alive(file)
-	    || !fplay_file_doing(file, 0, &event) || event.site == NULL)
+	    || !fplay_file_doing(file, 0, &event) || event.site == nullptr)
 		return;
 	json_add(object, "doing", fplay_json_text(&event));
 }
@@ -356,7 +356,7 @@ description_write(const struct timeline *t)
 	spans_add(t, json_add_array(object, "spans"));
 	incidents_add(t, json_add_array(object, "incidents"));
 	sites = json_add_array(object, "sites");
-	for (const struct site *site = t->first; site != NULL; site = site->next)
+	for (const struct site *site = t->first; site != nullptr; site = site->next)
 		json_append(sites, site_json(site));
 	(void) fputs("<script type=\"application/json\" id=\"meta\">", t->to);
 	json_write(t->to, object, JSON_IN_HTML);
@@ -442,14 +442,14 @@ fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct s
 	struct timeline *t = calloc(1, sizeof *t);
 	int r;
 
-	if (t == NULL)
+	if (t == nullptr)
 		return -ENOMEM;
 	t->merge = merge;
 	t->story = story;
 	t->select = select;
 	t->last = &t->first;
 	t->to = fopen(path, "we");
-	if (t->to == NULL) {
+	if (t->to == nullptr) {
 		r = -errno;
 		free(t);
 		return r;

@@ -32,7 +32,7 @@ struct hearing {
 static struct nodes
 minority(const struct story *story, const struct incident *one)
 {
-	struct nodes largest = { { 0 } }, rest;
+	struct nodes largest = { {} }, rest;
 
 	STALLS_EACH(stall, story, one)
 		if (nodes_count(stall->change->after) > nodes_count(largest)
@@ -50,17 +50,17 @@ measured(const struct story *story, const struct incident *one, enum cause cause
 {
 	const struct nodes involved = nodes_count(one->gone) > 0 ? minority(story, one)
 	    : nodes_or(one->suspects, one->observers);
-	struct incident *best = NULL;
+	struct incident *best = nullptr;
 
 	INCIDENTS_EACH(other, story) {
 		const bool is_involved = nodes_count(involved) == 0
 		    || nodes_meet(involved, nodes_or(other->senders, other->receivers));
 
-		if (other->cause != cause || other->fact == NULL)
+		if (other->cause != cause || other->fact == nullptr)
 			continue;
 		if (!is_involved || !is_near(other, one->from, one->to, slack))
 			continue;
-		if (best == NULL || is_lower_limit(other, best))
+		if (best == nullptr || is_lower_limit(other, best))
 			best = other;
 	}
 	return best;
@@ -72,7 +72,7 @@ is_key_late(const struct story *story, const struct incident *one)
 {
 	const struct incident *key = measured(story, one, CAUSE_KEY, FOUND_NS / 6);
 
-	return key != NULL && one->excluded_at != 0 && key->from > one->excluded_at;
+	return key != nullptr && one->excluded_at != 0 && key->from > one->excluded_at;
 }
 
 /* A cut may reach its directions one after the other, and the ring breaks at the first.  A new key
@@ -87,7 +87,7 @@ later_cuts_find(const struct story *story, const struct incident *one, struct he
 
 		if (fact->kind != FACT_APART || fact->from < one->from - SLACK_NS
 		    || fact->from > one->to + NEAR_NS / 2 || !nodes_has(&one->gone, fact->peer)
-		    || story_life(story, fact->peer, one->from, fact->to) == NULL)
+		    || story_life(story, fact->peer, one->from, fact->to) == nullptr)
 			continue;
 		INCIDENTS_EACH(p, story)
 			paused |= p->cause == CAUSE_PAUSE && nodes_has(&p->nodes, fact->peer)
@@ -151,21 +151,21 @@ witness_find(const struct story *story, const struct incident *one, unsigned int
 	const struct life *life = story_life(story, node, one->from, one->from);
 	int64_t needed = one->to - 50 * MS;
 
-	if (life != NULL && life->partial) {
+	if (life != nullptr && life->partial) {
 		STALLS_EACH(stall, story, one)
 			if (stall->life == life && nodes_count(stall->change->silent) > 0)
 				return life;
 		if (one->excluded_at != 0)
 			needed = one->excluded_at - (one->excluded_at - one->from) / 5;
 	}
-	return life != NULL && life->to >= needed ? life : NULL;
+	return life != nullptr && life->to >= needed ? life : nullptr;
 }
 
 /* The members that this node and a third one found sick during this stop, and that it heard. */
 static struct nodes
 named_find(const struct story *story, const struct fact *stall)
 {
-	struct nodes named = { { 0 } };
+	struct nodes named = { {} };
 
 	FACTS_EACH(f, story)
 		if (f->kind == FACT_SICK && f->life == stall->life && f->value == SICK_SECONDED
@@ -223,8 +223,8 @@ hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 	for (unsigned int node = 0; node < story->node_count; node++) {
 		const struct life *life = witness_find(story, one, node);
 
-		nodes_add(&h->recorded, life != NULL ? node : STORY_NOBODY);
-		nodes_add(&h->witnesses, life != NULL && life->sums ? node : STORY_NOBODY);
+		nodes_add(&h->recorded, life != nullptr ? node : STORY_NOBODY);
+		nodes_add(&h->witnesses, life != nullptr && life->sums ? node : STORY_NOBODY);
 	}
 	h->lossy = is_heavy_loss(h);
 	/* A few lost probes or a busy machine are enough for a short silence. */
@@ -284,7 +284,7 @@ sides_find(struct hearing *h)
 static struct nodes
 unreachable_find(const struct incident *one, const struct hearing *h)
 {
-	struct nodes silent = { { 0 } };
+	struct nodes silent = { {} };
 
 	NODES_EACH(node, &one->observers)
 		silent = nodes_or(silent, h->deaf[node]);
@@ -315,10 +315,10 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 		{ CAUSE_COMMAND,   UNMEASURED,   h->by_command && !suspects },
 		{ CAUSE_UNDECIDED, UNMEASURED,   true },
 	}, *row = rows;
-	struct incident *into = NULL;
+	struct incident *into = nullptr;
 
 	while (!row->holds || (row->slack != UNMEASURED
-	    && (into = measured(story, one, row->cause, row->slack)) == NULL))
+	    && (into = measured(story, one, row->cause, row->slack)) == nullptr))
 		row++;
 	one->cause = row->cause;
 	return into;
@@ -366,17 +366,18 @@ subjects_find(const struct story *story, struct incident *one, struct hearing *h
 void
 story_network(struct story *story, bool with_suspects)
 {
-	for (struct incident **at = &story->incidents, *one; (one = *at) != NULL;) {
+	for (struct incident **at = &story->incidents, *one; (one = *at) != nullptr;) {
 		struct hearing h = { .lossy = false };
-		struct incident *into = NULL;
+		struct incident *into = nullptr;
 
-		if (one->fact == NULL && (one->cause == CAUSE_UNDECIDED || one->cause == CAUSE_LOSS)
+		if (one->fact == nullptr
+		    && (one->cause == CAUSE_UNDECIDED || one->cause == CAUSE_LOSS)
 		    && (nodes_count(one->suspects) > 0) == with_suspects) {
 			hearing_find(story, one, &h);
 			into = cause_find(story, one, &h);
 			subjects_find(story, one, &h);
 		}
-		if (into != NULL && !one->blamed) {
+		if (into != nullptr && !one->blamed) {
 			*at = one->next;
 			incident_fold(story, one, into);
 		} else {
@@ -390,7 +391,7 @@ void
 story_unrecorded(struct story *story, struct incident *cut)
 {
 	struct nodes lost = nodes_without(cut->gone, nodes_or(cut->senders, cut->receivers));
-	struct nodes silent = { { 0 } };
+	struct nodes silent = { {} };
 	struct incident *one;
 
 	STALLS_EACH(stall, story, cut) {
@@ -400,7 +401,7 @@ story_unrecorded(struct story *story, struct incident *cut)
 	}
 	lost = nodes_and(lost, silent);
 	NODES_EACH(node, &cut->gone)
-		if (story_life(story, node, cut->from, cut->from) != NULL)
+		if (story_life(story, node, cut->from, cut->from) != nullptr)
 			lost = nodes_without(lost, nodes_of(node));
 	if (nodes_count(lost) == 0 || nodes_within(cut->gone, lost))
 		return;

@@ -87,15 +87,15 @@ anchors_find(struct story *story, struct life *life, void **rings)
 {
 	for (size_t i = life->first; i < life->first + life->count; i++) {
 		const struct fact *fact = &story->fact[i];
-		struct fact **known = is_shared(fact) ? tfind(fact, rings, ring_compare) : NULL;
+		struct fact **known = is_shared(fact) ? tfind(fact, rings, ring_compare) : nullptr;
 		int64_t offset;
 
-		if (known == NULL)
+		if (known == nullptr)
 			continue;
-		if (life->anchor == NULL)
+		if (life->anchor == nullptr)
 			life->anchor = calloc(life->count, sizeof *life->anchor);
-		story->failed |= life->anchor == NULL;
-		if (life->anchor == NULL)
+		story->failed |= life->anchor == nullptr;
+		if (life->anchor == nullptr)
 			return false;
 		offset = offset_find(story, fact, *known);
 		life->anchor[life->anchor_count++] = (struct anchor) { fact->to, offset };
@@ -117,7 +117,7 @@ life_place(struct story *story, struct life *life, void **rings)
 		if (fact->kind == FACT_STALL && fact->change->ring_at != 0)
 			fact->change->ring_at += by;
 		if (is_shared(fact))
-			story->failed |= tsearch(fact, rings, ring_compare) == NULL;
+			story->failed |= tsearch(fact, rings, ring_compare) == nullptr;
 	}
 	life->from = life_time(life, life->from);
 	life->to = life_time(life, life->to);
@@ -132,13 +132,13 @@ life_place(struct story *story, struct life *life, void **rings)
 static struct life *
 life_next(struct story *story, void **rings)
 {
-	struct life *first = NULL;
+	struct life *first = nullptr;
 
 	LIVES_EACH(life, story)
 		if (!life->placed && (life->aligned = anchors_find(story, life, rings)))
 			return life;
 	LIVES_EACH(life, story) {
-		first = first == NULL && !life->placed ? life : first;
+		first = first == nullptr && !life->placed ? life : first;
 		LIVES_EACH(other, story) {
 			if (life->placed || !other->aligned || other->node != life->node)
 				continue;
@@ -148,7 +148,7 @@ life_next(struct story *story, void **rings)
 			return life;
 		}
 	}
-	if (first != NULL)
+	if (first != nullptr)
 		first->aligned = first == story->life;
 	return first;
 }
@@ -164,10 +164,10 @@ fact_compare(const void *a, const void *b)
 static void
 story_align(struct story *story)
 {
-	void *rings = NULL;
+	void *rings = nullptr;
 	struct life *life;
 
-	while ((life = life_next(story, &rings)) != NULL)
+	while ((life = life_next(story, &rings)) != nullptr)
 		life_place(story, life, &rings);
 	for (size_t i = 0; i < story->fact_count; i++)
 		if (is_shared(&story->fact[i]))
@@ -201,7 +201,7 @@ story_make(struct story *story, const struct fplay_merge *merge)
 {
 	story->life = calloc(merge->count + 1, sizeof *story->life);
 	story->fence = calloc(merge->fence_count + 1, sizeof *story->fence);
-	if (story->life == NULL || story->fence == NULL)
+	if (story->life == nullptr || story->fence == nullptr)
 		return -ENOMEM;
 	story->life_count = merge->count;
 	for (size_t i = 0; i < merge->count; i++)
@@ -226,7 +226,7 @@ story_make(struct story *story, const struct fplay_merge *merge)
 void
 story_done(struct story *story)
 {
-	for (struct incident *one = story->incidents, *next; one != NULL; one = next) {
+	for (struct incident *one = story->incidents, *next; one != nullptr; one = next) {
 		next = one->next;
 		free(one);
 	}

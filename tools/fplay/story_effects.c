@@ -46,7 +46,7 @@ static struct incident *
 loss_cause(const struct story *story, const struct fact *loss)
 {
 	const int64_t wait = has_witness(story, loss->life) ? WITNESS_NS : NEAR_NS;
-	struct incident *found = NULL;
+	struct incident *found = nullptr;
 
 	FACTS_EACH(f, story)
 		if (f->kind == FACT_STALL && f->life == loss->life && f->from <= loss->from
@@ -54,7 +54,7 @@ loss_cause(const struct story *story, const struct fact *loss)
 		    && (f->incident->back_at == 0 || loss->from <= f->incident->back_at + SLACK_NS))
 			found = f->incident;
 	INCIDENTS_EACH(one, story)
-		if (found == NULL && is_near(one, loss->from, loss->from, SLACK_NS)
+		if (found == nullptr && is_near(one, loss->from, loss->from, SLACK_NS)
 		    && (one->settled_at == 0 || loss->from <= one->settled_at + SETTLE_NS)
 		    && (one->cause == CAUSE_QUORUM ? loss->from - one->from < NEAR_NS
 		    : one->cause != CAUSE_START && (one->stopped > 0 || one->cause == CAUSE_PAUSE)))
@@ -73,7 +73,7 @@ story_quorum_losses(struct story *story)
 		    && loss->own >= loss->life->stopped_at))
 			continue;
 		one = loss_cause(story, loss);
-		if (one == NULL) {
+		if (one == nullptr) {
 			one = incident_add(story, CAUSE_QUORUM, loss->from, loss->to, STORY_NOBODY);
 			one->fact = loss;
 		}
@@ -129,7 +129,7 @@ static bool
 is_known(const struct story *story, const struct story_fence *fence)
 {
 	FENCES_EACH(other, story)
-		if (other->incident != NULL && other->told->source != fence->told->source
+		if (other->incident != nullptr && other->told->source != fence->told->source
 		    && other->told->failed == fence->told->failed
 		    && has_same_target(other, fence)
 		    && (llabs(other->at - fence->at) < STARTS_NS
@@ -178,7 +178,7 @@ order_find(const struct story *story, const struct story_fence *fence)
 	int64_t from = fence->at - FENCE_NS, at;
 
 	FENCES_EACH(other, story)
-		if (other->incident != NULL && has_same_target(other, fence))
+		if (other->incident != nullptr && has_same_target(other, fence))
 			from = later(from, other->ordered_at);
 	at = request_find(story, fence, from, fence->at + fence->told->blur_ns + 1);
 	for (size_t behind = results_behind(story, fence); behind > 0; behind--) {
@@ -203,11 +203,11 @@ return_seen_at(const struct incident *one)
 static struct incident *
 absence_find(const struct story *story, unsigned int node, int64_t from, int64_t to)
 {
-	struct incident *found = NULL;
+	struct incident *found = nullptr;
 
 	INCIDENTS_EACH(one, story)
 		if (nodes_has(&one->gone, node) && one->from <= to && from <= return_seen_at(one)
-		    && (found == NULL || one->from > found->from))
+		    && (found == nullptr || one->from > found->from))
 			found = one;
 	return found;
 }
@@ -222,12 +222,12 @@ fence_end(const struct story_fence *fence)
 static struct incident *
 absence_next(const struct story *story, const struct story_fence *fence)
 {
-	struct incident *found = NULL;
+	struct incident *found = nullptr;
 
 	INCIDENTS_EACH(one, story) {
 		const bool is_within = one->from > fence->ordered_at
 		    && one->from <= fence_end(fence);
-		const bool is_first = found == NULL || one->from < found->from;
+		const bool is_first = found == nullptr || one->from < found->from;
 
 		if (nodes_has(&one->gone, fence->node) && is_within && is_first)
 			found = one;
@@ -246,10 +246,11 @@ fence_cause(const struct story *story, const struct story_fence *fence)
 	if (order == 0)
 		return absence_find(story, fence->node, fence->at - STARTS_NS, fence_end(fence));
 	found = absence_find(story, fence->node, order, order);
-	if (found != NULL && found->gap_at == 0)
+	if (found != nullptr && found->gap_at == 0)
 		return found;
 	found = absence_next(story, fence);
-	return found != NULL ? found : absence_find(story, fence->node, order - STARTS_NS, order);
+	return found != nullptr
+	    ? found : absence_find(story, fence->node, order - STARTS_NS, order);
 }
 
 /* Pacemaker also fences a node that has just returned.  Returns that absence, or else NULL. */
@@ -260,11 +261,12 @@ return_find(const struct story *story, const struct story_fence *fence)
 	struct incident *found = absence_find(story, fence->node, order - STARTS_NS, order);
 
 	if (order == 0 || strcmp(fence->told->client, "pacemaker-controld") != 0)
-		return NULL;
+		return nullptr;
 	FENCES_EACH(other, story)
 		if (other->incident == found)
-			return NULL;
-	return found != NULL && found->cause != CAUSE_STOP && found->gap_at == 0 ? found : NULL;
+			return nullptr;
+	return found != nullptr && found->cause != CAUSE_STOP && found->gap_at == 0
+	    ? found : nullptr;
 }
 
 static bool
@@ -297,14 +299,14 @@ effect_judge(const struct story *story, const struct story_fence *fence,
 {
 	struct incident *next = absence_next(story, fence);
 
-	if (fence->ordered_at != 0 && !may_be_power_off(cause) && next != NULL)
+	if (fence->ordered_at != 0 && !may_be_power_off(cause) && next != nullptr)
 		silence_judge(fence, next);
 }
 
 struct nodes
 story_fenced(const struct story *story, const struct incident *one)
 {
-	struct nodes fenced = { { 0 } };
+	struct nodes fenced = { {} };
 
 	FENCES_EACH(fence, story)
 		if (fence->incident == one && !fence->told->failed)
@@ -333,12 +335,12 @@ story_fences(struct story *story)
 		fence->node = story_node_named(story, fence->told->target, fence->at);
 		one = fence_cause(story, fence);
 		returned = return_find(story, fence);
-		if (one != NULL) {
+		if (one != nullptr) {
 			silence_judge(fence, one);
 			effect_judge(story, fence, one);
-		} else if (returned == NULL) {
+		} else if (returned == nullptr) {
 			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);
 		}
-		fence->incident = returned != NULL ? returned : one;
+		fence->incident = returned != nullptr ? returned : one;
 	}
 }

@@ -12,7 +12,7 @@ say_doing(struct words *w, const struct life *life)
 {
 	struct fplay_event doing;
 
-	if (!life->partial && fplay_file_doing(life->file, 0, &doing) && doing.site != NULL) {
+	if (!life->partial && fplay_file_doing(life->file, 0, &doing) && doing.site != nullptr) {
 		say(w, " in ");
 		fplay_text(w->out, &doing);
 	}
@@ -37,9 +37,9 @@ say_end(struct words *w)
 {
 	const struct incident *one = w->one;
 	const struct life *life = one->life;
-	const struct cs_record_head *h = life == NULL ? NULL : fplay_file_head(life->file);
+	const struct cs_record_head *h = life == nullptr ? nullptr : fplay_file_head(life->file);
 
-	if (life == NULL) {
+	if (life == nullptr) {
 		say(w, one->cause == CAUSE_STOP ? "$N announced its leave"
 		    : nodes_meet(one->fact->change->closed, one->nodes)
 		    ? "The daemon of $N ended without announcing its leave"
@@ -49,7 +49,7 @@ say_end(struct words *w)
 		say(w, "$N fell silent at this time and $s, as far as its disk and the other nodes "
 		    "show. A power failure or a reset looks like this. So does a pause or a cut, "
 		    "if the machine went down before it could write that to disk.",
-		    life->next == NULL && one->back_at == 0 ? "never ran again"
+		    life->next == nullptr && one->back_at == 0 ? "never ran again"
 		    : "did not run until its next start");
 	} else if (strcmp(life->result, "oom-kill") == 0) {
 		say(w, "$N was killed for want of memory.");
@@ -72,7 +72,7 @@ say_end(struct words *w)
 		say(w, "$n stopped running, and ended without notice. The records do not decide "
 		    "whether it was killed at once or hung first.", one->nodes);
 	}
-	if (life != NULL)
+	if (life != nullptr)
 		say_lost_leave(w);
 }
 
@@ -82,7 +82,7 @@ say_pause(struct words *w)
 	const struct life *life = w->one->life;
 
 	say(w, "$N did not run for $T.");
-	if (life == NULL)
+	if (life == nullptr)
 		return;
 	say(w, life->watchdog ? " Then systemd's watchdog ended it" : " Then signal $u ended it",
 	    (uint64_t) fplay_file_head(life->file)->end_value);
@@ -95,15 +95,15 @@ say_gap(struct words *w)
 	const struct incident *one = w->one;
 	const struct life *next = one->life->next;
 
-	say(w, next == NULL ? "$N has no record after this time."
+	say(w, next == nullptr ? "$N has no record after this time."
 	    : "$N has no record of the next $t.", one->to - one->from);
 	if (one->life->untold)
 		say(w, " Only the history that it had written to disk is left, as after a power "
 		    "failure or a reset at some time in this gap.");
 	if (one->life->skips)
-		say(w, next != NULL && next->previous != 0 ? " At least one whole run is missing."
-		    : " Whole runs may be missing.");
-	if (next != NULL)
+		say(w, next != nullptr && next->previous != 0
+		    ? " At least one whole run is missing." : " Whole runs may be missing.");
+	if (next != nullptr)
 		say(w, next->whole ? " It started again at $d."
 		    : " It started again at $d, but the first events of that run are overwritten.",
 		    next->start);
@@ -135,23 +135,24 @@ say_unrecorded(struct words *w, unsigned int node)
 {
 	const struct incident *one = w->one;
 	const struct life *before = story_life(w->story, node, one->from - SKEW_NS,
-	    one->from - SKEW_NS), *after = NULL;
+	    one->from - SKEW_NS), *after = nullptr;
 	const struct life *run = story_run_at(w->story, node, one->from);
 
 	LIVES_EACH(life, w->story)
 		if (life->node == node && life->from > one->from
-		    && (after == NULL || life->from < after->from))
+		    && (after == nullptr || life->from < after->from))
 			after = life;
-	if (before != NULL)
+	if (before != nullptr)
 		say(w, " The record of $n ends at that time.", nodes_of(node));
-	else if (run != NULL && run->partial && run->to < one->from)
+	else if (run != nullptr && run->partial && run->to < one->from)
 		say(w, " The history that $n had written to disk ends $t earlier.", nodes_of(node),
 		    one->from - run->to);
-	else if (after != NULL && after->whole && (one->back_at == 0 || after->from < one->back_at))
+	else if (after != nullptr && after->whole
+	    && (one->back_at == 0 || after->from < one->back_at))
 		say(w, " $n started again after $t, but has no record from before, as after a "
 		    "reboot.", nodes_of(node), after->from - one->from);
 	else
-		say(w, after != NULL && !after->whole
+		say(w, after != nullptr && !after->whole
 		    ? " The record of $n is overwritten for that time."
 		    : " There is no record of $n for that time.", nodes_of(node));
 	say_heard(w, node);

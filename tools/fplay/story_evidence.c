@@ -14,8 +14,8 @@ incident_add(struct story *story, enum cause cause, int64_t from, int64_t to, un
 	static struct incident spare;
 	struct incident *one = malloc(sizeof *one);
 
-	story->failed |= one == NULL;
-	if (one == NULL)
+	story->failed |= one == nullptr;
+	if (one == nullptr)
 		return &spare;
 	*one = (struct incident) { .cause = cause, .from = from, .to = to, .nodes = nodes_of(node),
 	    .next = story->incidents };
@@ -29,7 +29,7 @@ story_life(const struct story *story, unsigned int node, int64_t from, int64_t t
 	LIVES_EACH(life, story)
 		if (life->node == node && life->from <= from && life->to >= to)
 			return life;
-	return NULL;
+	return nullptr;
 }
 
 /* --- what the daemons know themselves -------------------------------------------------------- */
@@ -39,13 +39,13 @@ static void
 lasting_judge(struct story *story)
 {
 	FACTS_EACH(fact, story) {
-		const struct life *peer = fact->kind < FACT_KEY ? NULL
+		const struct life *peer = fact->kind < FACT_KEY ? nullptr
 		    : story_run_at(story, fact->peer, fact->from + SLACK_NS);
 
 		if (fact->open && fact->life->ending == ENDING_LOST)
 			fact->to = fact->life->end;
 		fact->open &= fact->life->ending < ENDING_STOP;
-		if (peer != NULL && peer->ending >= ENDING_STOP && peer->end < fact->to
+		if (peer != nullptr && peer->ending >= ENDING_STOP && peer->end < fact->to
 		    && peer->end >= fact->from && (fact->kind == FACT_KEY
 		    || !story_life(story, fact->peer, fact->to, fact->to - NEAR_NS))) {
 			fact->to = peer->end;
@@ -59,11 +59,11 @@ static void
 pause_judge(struct story *story, struct fact *fact)
 {
 	INCIDENTS_EACH(one, story)
-		if (one->cause == CAUSE_PAUSE && one->life == NULL
+		if (one->cause == CAUSE_PAUSE && one->life == nullptr
 		    && llabs(one->from - fact->from) < SLACK_NS / 2
 		    && llabs(one->to - fact->to) < SLACK_NS / 2)
 			fact->incident = one;
-	if (fact->incident == NULL) {
+	if (fact->incident == nullptr) {
 		fact->incident = incident_add(story, CAUSE_PAUSE, fact->from, fact->to,
 		    STORY_NOBODY);
 		fact->incident->fact = fact;
@@ -74,7 +74,7 @@ pause_judge(struct story *story, struct fact *fact)
 static bool
 is_same_fault(const struct incident *one, const struct fact *fact, enum cause cause)
 {
-	if (one->cause != cause || one->fact == NULL)
+	if (one->cause != cause || one->fact == nullptr)
 		return false;
 	if (cause == CAUSE_SLOW)
 		return one->fact->life == fact->life && one->fact->value == fact->value
@@ -92,7 +92,7 @@ static int64_t
 shadow_end(const struct incident *one, const struct fact *loss)
 {
 	const int64_t after = loss->kind == FACT_LOSSY ? MEASURE_NS : 3 * SLACK_NS;
-	const bool measured = one->fact != NULL && one->fact->kind >= FACT_KEY;
+	const bool measured = one->fact != nullptr && one->fact->kind >= FACT_KEY;
 
 	if (one->cause == CAUSE_LOSS || one->cause == CAUSE_SLOW || one->cause == CAUSE_SICK
 	    || (one->cause == CAUSE_UNDECIDED && !one->silence)
@@ -142,18 +142,18 @@ fault_judge(struct story *story, struct fact *fact, enum cause cause)
 	    || fact->kind == FACT_LOSSY || fact->kind == FACT_BRIDGED;
 	struct incident *one = story->incidents;
 
-	while (one != NULL && !is_same_fault(one, fact, cause))
+	while (one != nullptr && !is_same_fault(one, fact, cause))
 		one = one->next;
-	if (one == NULL)
+	if (one == nullptr)
 		one = incident_add(story, cause, fact->from, fact->to, STORY_NOBODY);
 	/* Missing frames show the time of a loss better than probes do. */
-	if (fact->kind != FACT_LOSSY || one->fact == NULL || one->fact->kind == FACT_LOSSY) {
+	if (fact->kind != FACT_LOSSY || one->fact == nullptr || one->fact->kind == FACT_LOSSY) {
 		if (fact->to >= one->to)
 			one->cut_short = fact->cut_short;
 		incident_widen(one, fact->from, fact->to);
 		one->open |= fact->open;
 	}
-	if (one->fact == NULL || fact->detail)
+	if (one->fact == nullptr || fact->detail)
 		one->fact = fact;
 	fact->incident = one;
 	nodes_add(outward ? &one->senders : &one->receivers, fact->life->node);
@@ -191,7 +191,7 @@ story_evidence(struct story *story)
 		else if (causes[fact->kind] != CAUSE_UNDECIDED)
 			fault_judge(story, fact, causes[fact->kind]);
 	INCIDENTS_EACH(one, story)
-		if (one->fact != NULL && one->fact->kind >= FACT_KEY)
+		if (one->fact != nullptr && one->fact->kind >= FACT_KEY)
 			hub_judge(story, one);
 }
 

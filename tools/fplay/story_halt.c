@@ -11,12 +11,12 @@
 static const struct fact *
 ring_beside(const struct story *story, const struct fact *stall, unsigned int node, int side)
 {
-	const struct fact *best = NULL;
+	const struct fact *best = nullptr;
 
 	FACTS_EACH(f, story)
 		if (f->kind == FACT_RING && f->life == stall->life
 		    && nodes_has(&f->change->after, node) && side * (f->own - stall->own) > 0
-		    && (best == NULL || side * (f->own - best->own) < 0))
+		    && (best == nullptr || side * (f->own - best->own) < 0))
 			best = f;
 	return best;
 }
@@ -26,10 +26,10 @@ static const struct fact *
 ring_there(const struct story *story, const struct fact *ring, unsigned int node)
 {
 	FACTS_EACH(f, story)
-		if (ring != NULL && f->kind == FACT_RING && f->life->node == node
+		if (ring != nullptr && f->kind == FACT_RING && f->life->node == node
 		    && f->value == ring->value && f->peer == ring->peer)
 			return f;
-	return NULL;
+	return nullptr;
 }
 
 /* Is it a stop or pause of the node within this time before its return? */
@@ -51,7 +51,7 @@ halt_find(struct story *story, const struct fact *stall, unsigned int node)
 	struct incident *one;
 	int64_t absent, missing;
 
-	if (left == NULL || back == NULL || left->life != back->life || !back->life->sums)
+	if (left == nullptr || back == nullptr || left->life != back->life || !back->life->sums)
 		return;
 	absent = next->own - stall->own + length;
 	missing = earlier(next->own - last->own - (back->own - left->own), absent);
@@ -60,7 +60,7 @@ halt_find(struct story *story, const struct fact *stall, unsigned int node)
 	/* Clocks also drift apart.  Another survivor may have shown the halt already. */
 	FACTS_EACH(f, story)
 		if (is_before(f, back, earlier(absent, back->own - left->own - SLACK_NS))
-		    && (f->to - f->from > length / 2 || f->incident != NULL))
+		    && (f->to - f->from > length / 2 || f->incident != nullptr))
 			return;
 	one = incident_add(story, CAUSE_PAUSE, stall->from, stall->from + missing, node);
 	one->halt = (struct fact) { .kind = FACT_PAUSE, .life = back->life, .from = one->from,
@@ -75,7 +75,7 @@ halt_find(struct story *story, const struct fact *stall, unsigned int node)
 void
 story_halts(struct story *story)
 {
-	STALLS_EACH(stall, story, NULL) {
+	STALLS_EACH(stall, story, nullptr) {
 		const struct nodes lost = nodes_and(stall->change->gone, stall->change->silent);
 
 		NODES_EACH(node, &lost)

@@ -16,7 +16,7 @@
 #define SICK_SECONDED	2u		/* the value of FACT_SICK if a third node finds that too */
 
 #define FACTS_EACH(each, story) \
-	for (struct fact *each = (story)->fact; each != NULL \
+	for (struct fact *each = (story)->fact; each != nullptr \
 	    && each < (story)->fact + (story)->fact_count; each++)
 #define STALLS_EACH(stall, story, one) \
 	FACTS_EACH(stall, story) if (stall->kind == FACT_STALL && stall->incident == (one))
@@ -26,7 +26,7 @@
 #define LIVES_EACH(one, story) \
 	for (struct life *one = (story)->life; one < (story)->life + (story)->life_count; one++)
 #define INCIDENTS_EACH(one, story) \
-	for (struct incident *one = (story)->incidents; one != NULL; one = one->next)
+	for (struct incident *one = (story)->incidents; one != nullptr; one = one->next)
 
 struct old_line {
 	enum { OLD_NOTHING, OLD_LAGGARD, OLD_LEAVING, OLD_PAUSED, OLD_QUORUM, OLD_STRANGER,
@@ -98,7 +98,8 @@ is_lower_limit(const struct incident *one, const struct incident *other)
 {
 	if (one->cause != CAUSE_SIZE || other->cause != CAUSE_SIZE)
 		return false;
-	return one->fact != NULL && other->fact != NULL && one->fact->value < other->fact->value;
+	return one->fact != nullptr && other->fact != nullptr
+	    && one->fact->value < other->fact->value;
 }
 
 /* Nodes gave each other up. */

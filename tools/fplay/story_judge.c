@@ -54,7 +54,7 @@ stall_give(const struct story *story, struct incident *one, struct fact *stall, 
 		one->stopped = stall->to - stall->from;
 		one->at_least = c->at_least;
 	}
-	if (stall->incident == NULL)
+	if (stall->incident == nullptr)
 		stall->incident = one;
 }
 
@@ -81,7 +81,7 @@ pause_find(const struct story *story, const struct fact *stall, unsigned int nod
 		    && (node != STORY_NOBODY ? nodes_has(&one->nodes, node)
 		    : nodes_meet(one->nodes, c->before)))
 			return one;
-	return NULL;
+	return nullptr;
 }
 
 /* A far node notices an end late.  Until its next ring, it has the run that has ended. */
@@ -106,17 +106,18 @@ end_find(struct story *story, const struct fact *stall, unsigned int node)
 	INCIDENTS_EACH(each, story)
 		if (is_ending(each) && nodes_has(&each->nodes, node)
 		    && can_follow(story, stall, each)
-		    && (each->life == NULL || each->life->from <= stall->from)
+		    && (each->life == nullptr || each->life->from <= stall->from)
 		    && (each->cause != CAUSE_SILENCE || each->from < stall->to - SLACK_NS)
 		    && each->from <= stall->to + (nodes_has(&c->left, node) ? STARTS_NS : 0))
 			return each;
-	if (story_life(story, node, stall->from, stall->to) != NULL || !(nodes_has(&c->left, node)
+	if (story_life(story, node, stall->from, stall->to) != nullptr
+	    || !(nodes_has(&c->left, node)
 	    || nodes_has(&c->closed, node) || nodes_has(&c->restarted, node)))
-		return NULL;
+		return nullptr;
 	/* A firewall can report a closed port, but then the node is still heard. */
 	if (nodes_has(&c->closed, node) && stall->life->sums && !nodes_has(&c->silent, node)
 	    && story_claim_time(story, stall) - stall->from > 2 * SLACK_NS)
-		return NULL;
+		return nullptr;
 	one = incident_add(story, nodes_has(&c->left, node) ? CAUSE_STOP : CAUSE_CRASH, stall->from,
 	    stall->from, node);
 	one->inferred = true;
@@ -129,10 +130,10 @@ unexplained_find(struct story *story, struct fact *stall)
 {
 	struct incident *one = story->incidents;
 
-	while (one != NULL && (one->cause != CAUSE_UNDECIDED
+	while (one != nullptr && (one->cause != CAUSE_UNDECIDED
 	    || !is_near(one, stall->from, stall->to, 0)))
 		one = one->next;
-	if (one == NULL)
+	if (one == nullptr)
 		one = incident_add(story, CAUSE_UNDECIDED, stall->from, stall->to, STORY_NOBODY);
 	incident_widen(one, stall->from, stall->to);
 	return stall->incident = one;
@@ -142,11 +143,11 @@ unexplained_find(struct story *story, struct fact *stall)
 static const struct fact *
 exclusion_find(const struct story *story, const struct fact *stall)
 {
-	const struct fact *best = NULL;
+	const struct fact *best = nullptr;
 	unsigned int most = 0;
 
 	if (nodes_count(stall->change->gone) == 0)
-		return NULL;
+		return nullptr;
 	FACTS_EACH(f, story) {
 		if (f->kind != FACT_STALL || overlap(f, stall->from, stall->to) < 0)
 			continue;
@@ -178,9 +179,9 @@ own_pause_judge(const struct story *story, struct fact *stall, const struct fact
 	struct incident *one = pause_find(story, stall, stall->life->node);
 
 	/* A node may find out only long after its pause that it was excluded for it. */
-	if (one == NULL && exclusion != NULL && nodes_count(c->silent) == 0)
+	if (one == nullptr && exclusion != nullptr && nodes_count(c->silent) == 0)
 		one = pause_find(story, exclusion, stall->life->node);
-	if (one == NULL)
+	if (one == nullptr)
 		return false;
 	/* Departed nodes have a cause of their own.  The other members only seemed silent. */
 	if (has_outlasted(c, one)) {
@@ -198,21 +199,21 @@ suspects_judge(struct story *story, struct fact *stall)
 {
 	const struct change *c = stall->change;
 	const struct fact *exclusion = exclusion_find(story, stall);
-	struct nodes suspects, stayed = { { 0 } };
+	struct nodes suspects, stayed = { {} };
 
 	if (own_pause_judge(story, stall, exclusion))
 		return;
 	suspects = nodes_or(c->gone, c->silent);
-	if (exclusion != NULL && nodes_count(exclusion->change->after) > nodes_count(c->after))
+	if (exclusion != nullptr && nodes_count(exclusion->change->after) > nodes_count(c->after))
 		stayed = exclusion->change->after;
 	NODES_EACH(node, &suspects) {
 		struct incident *one = pause_find(story, stall, node);
 
-		one = one != NULL ? one : end_find(story, stall, node);
+		one = one != nullptr ? one : end_find(story, stall, node);
 		/* That node is in a larger ring.  So it is this one that was excluded. */
-		if (one != NULL && nodes_has(&stayed, node))
+		if (one != nullptr && nodes_has(&stayed, node))
 			continue;
-		if (one == NULL) {
+		if (one == nullptr) {
 			one = unexplained_find(story, stall);
 			nodes_add(&one->suspects, node);
 			one->silence |= nodes_has(&stall->change->silent, node)
@@ -315,10 +316,10 @@ side_judge(const struct story *story, struct incident *one, struct nodes side)
 		const struct life *life = story_run_at(story, node, one->from);
 
 		/* A run that found no others shows that the fault has lasted. */
-		while (life != NULL && life->next != NULL && !life->skips
+		while (life != nullptr && life->next != nullptr && !life->skips
 		    && earlier(life->next->end, one->to) > life->next->start + STARTS_NS)
 			life = life->next;
-		last = life == NULL || life->ending < ENDING_STOP ? one->to
+		last = life == nullptr || life->ending < ENDING_STOP ? one->to
 		    : later(last, life->end);
 	}
 	if (last > one->from && last < one->to) {
@@ -335,7 +336,7 @@ return_judge(const struct story *story, struct incident *one)
 	int64_t horizon;
 
 	if (one->back_at != 0
-	    || (nodes_count(one->gone) == 0 && one->life == NULL && !one->inferred))
+	    || (nodes_count(one->gone) == 0 && one->life == nullptr && !one->inferred))
 		return;
 	horizon = horizon_find(story, one);
 	one->back_at = return_find(story, one);
@@ -343,7 +344,7 @@ return_judge(const struct story *story, struct incident *one)
 		one->back_at = 0;
 		one->gap_at = horizon;
 	}
-	if (nodes_count(one->suspects) > 0 && (one->fact == NULL || one->back_at > one->to)) {
+	if (nodes_count(one->suspects) > 0 && (one->fact == nullptr || one->back_at > one->to)) {
 		one->to = one->back_at != 0 ? one->back_at : earlier(horizon, story->end);
 		one->cut_short = one->gap_at != 0;
 		one->open = one->back_at == 0 && !one->cut_short;
@@ -356,7 +357,7 @@ return_judge(const struct story *story, struct incident *one)
 static void
 start_judge(struct story *story, const struct life *life)
 {
-	struct incident *starts = NULL;
+	struct incident *starts = nullptr;
 
 	INCIDENTS_EACH(one, story) {
 		if (one->cause == CAUSE_START && is_near(one, life->from, life->from, STARTS_NS))
@@ -366,7 +367,7 @@ start_judge(struct story *story, const struct life *life)
 		    && one->back_at <= life->to)
 			return;
 	}
-	if (starts == NULL)
+	if (starts == nullptr)
 		starts = incident_add(story, CAUSE_START, life->from, life->from, life->node);
 	nodes_add(&starts->nodes, life->node);
 	incident_widen(starts, life->from, life->from);
@@ -410,23 +411,24 @@ static void
 rest_judge(struct story *story, struct fact *stall)
 {
 	struct incident *best = pause_find(story, stall, STORY_NOBODY);
-	size_t row = best != NULL ? 0 : NO_ROW;
+	size_t row = best != nullptr ? 0 : NO_ROW;
 
 	INCIDENTS_EACH(one, story) {
 		const size_t its_row = row_find(one, stall);
-		const bool wins_tie = best != NULL && its_row == row && is_lower_limit(one, best);
+		const bool wins_tie = best != nullptr && its_row == row
+		    && is_lower_limit(one, best);
 
 		if (its_row < row || wins_tie) {
 			best = one;
 			row = its_row;
 		}
 	}
-	if (best == NULL && nodes_count(stall->change->joined) > 0) {
+	if (best == nullptr && nodes_count(stall->change->joined) > 0) {
 		best = incident_add(story, CAUSE_START, stall->from, stall->to, STORY_NOBODY);
 		best->inferred = true;
 		best->nodes = stall->change->joined;
 	}
-	if (best == NULL)
+	if (best == nullptr)
 		best = unexplained_find(story, stall);
 	stall_give(story, best, stall, STORY_NOBODY);
 }
@@ -438,10 +440,10 @@ incidents_sort(struct story *story)
 {
 	struct incident *one = story->incidents, *next, **at;
 
-	for (story->incidents = NULL; one != NULL; one = next) {
+	for (story->incidents = nullptr; one != nullptr; one = next) {
 		next = one->next;
 		at = &story->incidents;
-		while (*at != NULL && (*at)->from < one->from)
+		while (*at != nullptr && (*at)->from < one->from)
 			at = &(*at)->next;
 		one->next = *at;
 		*at = one;
@@ -468,7 +470,7 @@ story_judge(struct story *story)
 	facts_sift(story);
 	story_halts(story);
 	story_evidence(story);
-	STALLS_EACH(stall, story, NULL)
+	STALLS_EACH(stall, story, nullptr)
 		suspects_judge(story, stall);
 	/* A cut explains the packets that it swallowed, and the remaining losses explain stops. */
 	story_network(story, true);
@@ -482,7 +484,7 @@ story_judge(struct story *story)
 	LIVES_EACH(life, story)
 		if (life->whole && life->node != STORY_NOBODY)
 			start_judge(story, life);
-	STALLS_EACH(stall, story, NULL)
+	STALLS_EACH(stall, story, nullptr)
 		rest_judge(story, stall);
 	/* The stop of a paused node counts only if there is no other. */
 	FACTS_EACH(fact, story)

@@ -16,7 +16,7 @@ lasting_find(struct reader *r, enum fact_kind kind, unsigned int link)
 		if (fact->open && fact->kind == kind && fact->peer == r->peer && fact->link == link)
 			return fact;
 	}
-	return NULL;
+	return nullptr;
 }
 
 struct fact *
@@ -25,7 +25,7 @@ lasting_begin(struct reader *r, enum fact_kind kind, unsigned int link, int64_t 
 	struct fact *fact = lasting_find(r, kind, link);
 	size_t kept = 0;
 
-	if (fact != NULL)
+	if (fact != nullptr)
 		return fact;
 	for (size_t i = 0; i < r->lasting_count; i++)
 		if (r->story->fact[r->lasting[i]].open)
@@ -44,7 +44,7 @@ lasting_end(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ag
 {
 	struct fact *fact = lasting_find(r, kind, link);
 
-	if (fact == NULL)
+	if (fact == nullptr)
 		return;
 	fact->to = later(fact->from, r->now - ago);
 	fact->open = false;
@@ -58,7 +58,8 @@ losses_resume(struct reader *r, unsigned int node)
 	for (unsigned int link = 0; link < LINKS_MAX; link++) {
 		struct fact *loss;
 
-		if (r->loss_permille[node][link] == 0 || lasting_find(r, FACT_LOSSY, link) != NULL)
+		if (r->loss_permille[node][link] == 0
+		    || lasting_find(r, FACT_LOSSY, link) != nullptr)
 			continue;
 		loss = lasting_begin(r, FACT_LOSSY, link, 0);
 		loss->value = r->loss_permille[node][link];
@@ -167,7 +168,7 @@ on_path_loss(struct reader *r)
 	const uint16_t permille = is_lossy ? (uint16_t) earlier(value(r, 1), 1000) : 0;
 	struct fact *loss = lasting_find(r, FACT_LOSSY, link_of(r));
 
-	if (loss != NULL)
+	if (loss != nullptr)
 		loss->recovered = !is_lossy;
 	if (is_lossy)
 		lasting_begin(r, FACT_LOSSY, link_of(r), 0)->value = permille;
@@ -186,11 +187,11 @@ on_path_size(struct reader *r)
 	const int64_t bytes = value(r, 1);
 
 	if (!blocked && (value(r, 2) != 0 ? bytes >= value(r, 2)
-	    : fact != NULL && (uint64_t) bytes > fact->value)) {
+	    : fact != nullptr && (uint64_t) bytes > fact->value)) {
 		lasting_end(r, FACT_SIZE, link_of(r), 0);
 		return;
 	}
-	if (fact != NULL && fact->value != (uint64_t) bytes)
+	if (fact != nullptr && fact->value != (uint64_t) bytes)
 		lasting_end(r, FACT_SIZE, link_of(r), 0);
 	fact = lasting_begin(r, FACT_SIZE, link_of(r), 0);
 	fact->value = (uint64_t) bytes;

@@ -11,7 +11,7 @@
 static const char *
 behind(const char *text, const char *head)
 {
-	return strncmp(text, head, strlen(head)) == 0 ? text + strlen(head) : NULL;
+	return strncmp(text, head, strlen(head)) == 0 ? text + strlen(head) : nullptr;
 }
 
 struct old_line
@@ -20,28 +20,28 @@ story_old_line(const struct fplay_event *event, bool sums)
 	const char *line = fplay_log_line(event), *at = strstr(line, ": client pid ");
 	struct old_line old = { .kind = OLD_NOTHING };
 
-	if (at != NULL && strcmp(fplay_subsystem(event), "IPC") == 0
-	    && strstr(at, " KiB are queued for it") != NULL) {
+	if (at != nullptr && strcmp(fplay_subsystem(event), "IPC") == 0
+	    && strstr(at, " KiB are queued for it") != nullptr) {
 		old.kind = OLD_LAGGARD;
-		old.value = strtoul(at + strlen(": client pid "), NULL, 10);
-		old.detail = strstr(at, "disconnecting it") != NULL;
-	} else if ((at = behind(line, "Node was shut down by ")) != NULL) {
+		old.value = strtoul(at + strlen(": client pid "), nullptr, 10);
+		old.detail = strstr(at, "disconnecting it") != nullptr;
+	} else if ((at = behind(line, "Node was shut down by ")) != nullptr) {
 		const char *end = strstr(at, ". It is leaving");
 
 		old.kind = OLD_LEAVING;
-		(void) snprintf(old.by, sizeof old.by, "%.*s", end == NULL ? 0 : (int) (end - at),
-		    at);
-	} else if (!sums && (at = behind(line, "Process pause detected for ")) != NULL) {
+		(void) snprintf(old.by, sizeof old.by, "%.*s",
+		    end == nullptr ? 0 : (int) (end - at), at);
+	} else if (!sums && (at = behind(line, "Process pause detected for ")) != nullptr) {
 		old.kind = OLD_PAUSED;
-		old.value = strtoull(at, NULL, 10);
-	} else if (!sums && (at = behind(line, "This node is within the ")) != NULL) {
+		old.value = strtoull(at, nullptr, 10);
+	} else if (!sums && (at = behind(line, "This node is within the ")) != nullptr) {
 		old.kind = OLD_QUORUM;
-		old.detail = behind(at, "primary") != NULL;
-	} else if (!sums && strstr(line, " encrypts its frames with another key") != NULL) {
+		old.detail = behind(at, "primary") != nullptr;
+	} else if (!sums && strstr(line, " encrypts its frames with another key") != nullptr) {
 		old.kind = OLD_STRANGER;
-	} else if ((at = behind(line, "Link ")) != NULL && strstr(at, " is closed.") == at + 1) {
+	} else if ((at = behind(line, "Link ")) != nullptr && strstr(at, " is closed.") == at + 1) {
 		old.kind = OLD_LINK_CLOSED;
-		old.value = strtoul(at, NULL, 10);
+		old.value = strtoul(at, nullptr, 10);
 	}
 	return old;
 }

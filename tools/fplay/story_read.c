@@ -30,7 +30,7 @@ is_named(const struct reader *r, const char *list, unsigned int index, const cha
 	const char *text = fplay_file_name(r->event->file, list, strlen(list),
 	    r->event->value[index], &len);
 
-	return text != NULL && len == strlen(name) && memcmp(text, name, len) == 0;
+	return text != nullptr && len == strlen(name) && memcmp(text, name, len) == 0;
 }
 
 struct fact *
@@ -41,8 +41,8 @@ fact_add(struct reader *r, enum fact_kind kind, int64_t length)
 	if (s->fact_count == s->fact_room) {
 		struct fact *more = reallocarray(s->fact, 2 * s->fact_room + 256, sizeof *more);
 
-		s->failed |= more == NULL;
-		if (more == NULL)
+		s->failed |= more == nullptr;
+		if (more == nullptr)
 			return &r->spare;
 		s->fact = more;
 		s->fact_room = 2 * s->fact_room + 256;
@@ -57,9 +57,9 @@ change_add(struct reader *r, enum fact_kind kind, int64_t length, const struct c
 {
 	struct fact *fact = fact_add(r, kind, length);
 
-	fact->change = fact == &r->spare ? NULL : malloc(sizeof *change);
-	r->story->failed |= fact->change == NULL;
-	if (fact->change != NULL)
+	fact->change = fact == &r->spare ? nullptr : malloc(sizeof *change);
+	r->story->failed |= fact->change == nullptr;
+	if (fact->change != nullptr)
 		*fact->change = *change;
 	return fact;
 }
@@ -197,7 +197,7 @@ static void
 on_quiet(struct reader *r)
 {
 	if (r->now > r->quiet_until) {
-		r->quiet = (struct nodes) { { 0 } };
+		r->quiet = (struct nodes) { {} };
 		r->quiet_at = r->now - value(r, 0);
 		r->quiet_until = r->now + 2 * value(r, 1);
 	}
@@ -220,7 +220,7 @@ static void
 on_configuration(struct reader *r)
 {
 	struct change *c = &r->change;
-	struct nodes ids = { { 0 } }, before;
+	struct nodes ids = { {} }, before;
 	char *end;
 
 	for (const char *at = r->event->text; *at >= '0' && *at <= '9'; at = end + (*end == ' '))
@@ -243,7 +243,7 @@ on_configuration(struct reader *r)
 	    .joined = nodes_without(ids, r->moved) })->value = r->event->value[1];
 	before = r->members;
 	r->members = ids;
-	r->moved = (struct nodes) { { 0 } };
+	r->moved = (struct nodes) { {} };
 	lasting_members(r, before);
 }
 
@@ -258,7 +258,7 @@ on_paused(struct reader *r)
 static struct fact *
 quorum_set(struct reader *r, bool quorate)
 {
-	const bool had = lasting_find(r, FACT_QUORUM, 0) != NULL;
+	const bool had = lasting_find(r, FACT_QUORUM, 0) != nullptr;
 	struct fact *fact;
 
 	lasting_end(r, quorate ? FACT_NO_QUORUM : FACT_QUORUM, 0, 0);
@@ -351,7 +351,7 @@ address_loss_read(struct reader *r)
 		return;
 	fact = fact_add(r, FACT_ADDRESS, 0);
 	memcpy(fact->address, address, sizeof address);
-	fact->detail = strstr(line, "cannot reach it until") != NULL;
+	fact->detail = strstr(line, "cannot reach it until") != nullptr;
 }
 
 static void
@@ -428,7 +428,7 @@ handler_run(struct reader *r, const struct handler *h)
 	const int64_t ago = later((h->ago > 0 ? value(r, h->ago - 1) : 0) + h->late, 0);
 	const uint64_t number = h->value > 0 ? r->event->value[h->value - 1] : 0;
 
-	if (h->take != NULL)
+	if (h->take != nullptr)
 		h->take(r);
 	else if (h->mark == MARK_BEGIN)
 		lasting_begin(r, h->kind, link, ago)->value = number;
@@ -502,10 +502,10 @@ story_read(struct story *story, struct life *life, struct fplay_file *file)
 	    .ending = story_ending(file), .first = story->fact_count, .start = start, .ran = start,
 	    .partial = h->end == CS_RECORD_RUNNING && fplay_file_is_partial(file),
 	    .offset = (int64_t) fplay_file_offset_ns(file) % (int64_t) (4 * TIME_MAX) };
-	story->failed |= r == NULL;
-	if (r == NULL)
+	story->failed |= r == nullptr;
+	if (r == nullptr)
 		return;
-	for (size_t i = 1; (site = fplay_file_site(file, i)) != NULL; i++) {
+	for (size_t i = 1; (site = fplay_file_site(file, i)) != nullptr; i++) {
 		life->sums |= strcmp(site->name, "stalled") == 0;
 		life->saves |= strcmp(site->name, "saved") == 0;
 		r->is_typed |= strcmp(site->name, "laggard") == 0;

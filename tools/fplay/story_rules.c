@@ -26,7 +26,7 @@ is_about_file(const struct fact *fact)
 static struct incident *
 absence_find(const struct story *story, const struct fact *fact)
 {
-	struct incident *found = NULL;
+	struct incident *found = nullptr;
 
 	INCIDENTS_EACH(one, story) {
 		if (!nodes_has(&one->gone, fact->peer)
@@ -35,7 +35,7 @@ absence_find(const struct story *story, const struct fact *fact)
 		if (fact->to < one->from
 		    || (one->back_at != 0 && fact->to > one->back_at + SLACK_NS))
 			continue;
-		if (found == NULL || one->from > found->from)
+		if (found == nullptr || one->from > found->from)
 			found = one;
 	}
 	return found;
@@ -46,7 +46,7 @@ absence_find(const struct story *story, const struct fact *fact)
 static void
 cut_end(struct incident *one, const struct fact *refusal)
 {
-	const bool is_inferred = one->fact == NULL && nodes_count(one->suspects) > 0;
+	const bool is_inferred = one->fact == nullptr && nodes_count(one->suspects) > 0;
 	const bool answers = has_rule(refusal, "probation") || is_about_file(refusal);
 
 	if (!is_inferred || !answers || refusal->to >= one->to)
@@ -63,7 +63,7 @@ refusal_end_find(const struct story *story, struct incident *one, unsigned int n
 	const struct nodes both = nodes_or(nodes_of(refusal->life->node), nodes_of(refusal->peer));
 	const struct life *life = story_run_at(story, node, refusal->to);
 
-	one->open = life == NULL || life->ending < ENDING_STOP || life->end < refusal->to;
+	one->open = life == nullptr || life->ending < ENDING_STOP || life->end < refusal->to;
 	one->to = one->open ? later(story->end, refusal->to) : life->end;
 	FACTS_EACH(ring, story) {
 		if (ring->kind != FACT_RING || ring->to < refusal->to || ring->to > one->to)
@@ -103,10 +103,10 @@ story_rules(struct story *story)
 		fact->incident = absence_find(story, fact);
 		if (fact->kind == FACT_EXCLUDED)
 			continue;
-		if (fact->incident != NULL)
+		if (fact->incident != nullptr)
 			cut_end(fact->incident, fact);
 		/* These two faults are no consequence of an exclusion. */
-		if (is_about_file(fact) || (fact->incident == NULL && has_rule(fact, "latency")))
+		if (is_about_file(fact) || (fact->incident == nullptr && has_rule(fact, "latency")))
 			fact->incident = refusal_incident(story, fact);
 	}
 }
@@ -152,7 +152,7 @@ is_told(const struct words *w, const struct fact *fact, struct nodes ignored)
 static void
 say_rule(struct words *w, const struct fact *first, struct nodes ignored)
 {
-	struct nodes judges = { { 0 } }, peers = { { 0 } };
+	struct nodes judges = { {} }, peers = { {} };
 	const struct fact *best = first;
 
 	FACTS_EACH(fact, w->story) {
@@ -178,7 +178,7 @@ say_rule(struct words *w, const struct fact *first, struct nodes ignored)
 void
 say_rules(struct words *w)
 {
-	struct nodes ignored = { { 0 } };
+	struct nodes ignored = { {} };
 
 	/* The paragraph already says that the daemon has ended. */
 	if (w->one->cause == CAUSE_STOP || w->one->cause == CAUSE_CRASH)

@@ -20,11 +20,11 @@
 const struct life *
 story_run_at(const struct story *story, unsigned int node, int64_t at)
 {
-	const struct life *last = NULL;
+	const struct life *last = nullptr;
 
 	LIVES_EACH(life, story)
 		if (life->node == node && node != STORY_NOBODY && life->start <= at
-		    && (last == NULL || life->start > last->start))
+		    && (last == nullptr || life->start > last->start))
 			last = life;
 	return last;
 }
@@ -52,15 +52,15 @@ next_find(const struct story *story, struct life *life)
 {
 	LIVES_EACH(other, story)
 		if (other->node == life->node && other->start > life->start
-		    && (life->next == NULL || other->start < life->next->start))
+		    && (life->next == nullptr || other->start < life->next->start))
 			life->next = other;
-	life->skips = life->next != NULL && skips_runs(story, life);
+	life->skips = life->next != nullptr && skips_runs(story, life);
 }
 
 static bool
 ends_in_gap(const struct life *life)
 {
-	return life->untold || life->skips || (life->next != NULL && !life->next->whole);
+	return life->untold || life->skips || (life->next != nullptr && !life->next->whole);
 }
 
 int64_t
@@ -68,9 +68,9 @@ story_horizon(const struct story *story, unsigned int node, int64_t from)
 {
 	const struct life *life = story_run_at(story, node, from);
 
-	if (life == NULL || life->from > from)
+	if (life == nullptr || life->from > from)
 		return from;
-	for (; life != NULL; life = life->next)
+	for (; life != nullptr; life = life->next)
 		if (ends_in_gap(life))
 			return later(life->end, from);
 	return INT64_MAX;
@@ -82,8 +82,8 @@ story_name_add(struct story *story, const struct life *life, int64_t at, unsigne
 {
 	struct story_name *name = reallocarray(story->name, story->name_count + 1, sizeof *name);
 
-	story->failed |= name == NULL;
-	if (name == NULL)
+	story->failed |= name == nullptr;
+	if (name == nullptr)
 		return;
 	story->name = name;
 	name += story->name_count++;
@@ -95,9 +95,9 @@ story_name_add(struct story *story, const struct life *life, int64_t at, unsigne
 const char *
 story_name(const struct story *story, unsigned int node, int64_t at)
 {
-	const struct story_name *best = NULL;
+	const struct story_name *best = nullptr;
 	const struct life *own = story_life(story, node, at, at);
-	int64_t least = own != NULL && own->whole && own->sums ? 2 : INT64_MAX;
+	int64_t least = own != nullptr && own->whole && own->sums ? 2 : INT64_MAX;
 
 	for (size_t i = 0; i < story->name_count && node != STORY_NOBODY; i++) {
 		const struct story_name *name = &story->name[i];
@@ -105,14 +105,14 @@ story_name(const struct story *story, unsigned int node, int64_t at)
 		const int64_t away = later(later(life->start - at, at - life->end), 0)
 		    + (life->node != node);
 
-		if (name->node == node && (away < least || (best != NULL && best->life == life
+		if (name->node == node && (away < least || (best != nullptr && best->life == life
 		    && story_time(story, (size_t) (life - story->life), name->monotonic_ns)
 		    <= (uint64_t) at))) {
 			best = name;
 			least = away;
 		}
 	}
-	return best != NULL ? best->text : "";
+	return best != nullptr ? best->text : "";
 }
 
 /* --- ends that are recorded ------------------------------------------------------------------ */
@@ -139,7 +139,7 @@ was_killed(const struct story *story, const struct life *life)
 
 		if (fact->kind == FACT_STALL && fact->from > life->to + NEAR_NS
 		    && nodes_has(&c->before, life->node)
-		    && story_life(story, life->node, fact->from, fact->from - SLACK_NS) == NULL)
+		    && story_life(story, life->node, fact->from, fact->from - SLACK_NS) == nullptr)
 			return false;	/* it was still a member later */
 		if (fact->kind == FACT_STALL && overlap(fact, life->to, life->to) >= -SLACK_NS
 		    && (nodes_has(&c->closed, life->node) || nodes_has(&c->restarted, life->node)))
@@ -180,7 +180,7 @@ hang_judge(struct story *story, struct life *life)
 	    .open = lives, .reason = life->hang.reason };
 	one = incident_add(story, CAUSE_PAUSE, life->ran, to, life->node);
 	one->fact = &life->hang;
-	one->life = lives ? NULL : life;
+	one->life = lives ? nullptr : life;
 	one->open = lives;
 	return true;
 }
@@ -225,7 +225,8 @@ testimony_find(const struct story *story, const struct life *life)
 	struct testimony t = { .heard = 0 };
 
 	FACTS_EACH(f, story) {
-		if (f->from < life->start || (life->next != NULL && f->from >= life->next->start))
+		if (f->from < life->start
+		    || (life->next != nullptr && f->from >= life->next->start))
 			continue;
 		if (f->kind == FACT_RING && nodes_has(&f->change->after, life->node))
 			t.ring = f->to;
@@ -234,7 +235,7 @@ testimony_find(const struct story *story, const struct life *life)
 		if (f->kind == FACT_STALL && nodes_has(&f->change->gone, life->node)) {
 			departure_take(&t, f, life->node);
 			/* It may have started again before it was excluded. */
-			if (life->next != NULL && f->to > life->next->start)
+			if (life->next != nullptr && f->to > life->next->start)
 				t.heard = later(t.heard, f->from);
 		}
 		if (f->kind >= FACT_APART && f->kind <= FACT_HEARD_AGAIN && f->peer == life->node) {
@@ -266,7 +267,7 @@ lost_judge(struct story *story, struct life *life)
 	const struct testimony t = testimony_find(story, life);
 	const enum cause cause = testimony_judge(&t, life);
 
-	if (life->ending == ENDING_KILL || life->next != NULL || cause != CAUSE_UNDECIDED)
+	if (life->ending == ENDING_KILL || life->next != nullptr || cause != CAUSE_UNDECIDED)
 		life->ending = ENDING_LOST;
 	life->untold = life->ending == ENDING_LOST && cause == CAUSE_UNDECIDED;
 	if (cause == CAUSE_UNDECIDED)
@@ -297,7 +298,7 @@ is_fenced_during(const struct story *story, unsigned int node, int64_t from, int
 	FENCES_EACH(fence, story) {
 		const int64_t begin = fence->ordered_at != 0 ? fence->ordered_at : fence->at;
 
-		if (fence->incident == NULL || fence->told->failed || fence->node != node)
+		if (fence->incident == nullptr || fence->told->failed || fence->node != node)
 			continue;
 		if (begin <= to && fence->at + fence->told->blur_ns + SLACK_NS >= from)
 			return true;
@@ -309,10 +310,10 @@ bool
 story_downtime(const struct story *story, const struct life *life,
     struct story_downtime *ret_downtime)
 {
-	const int64_t restart = life->next != NULL ? life->next->start : INT64_MAX;
+	const int64_t restart = life->next != nullptr ? life->next->start : INT64_MAX;
 	enum cause cause = CAUSE_GAP;
 
-	if (life->ending == ENDING_NONE && life->next == NULL)
+	if (life->ending == ENDING_NONE && life->next == nullptr)
 		return false;
 	/* A daemon that failed before it had a node id is in no incident. */
 	if (life->ending == ENDING_STOP)
@@ -337,8 +338,8 @@ story_gaps(struct story *story)
 		if (!ends_in_gap(life))
 			continue;
 		gap = incident_add(story, CAUSE_GAP, life->end, later(life->end,
-		    life->next != NULL ? life->next->from : story->end), life->node);
+		    life->next != nullptr ? life->next->from : story->end), life->node);
 		gap->life = life;
-		gap->open = life->next == NULL;
+		gap->open = life->next == nullptr;
 	}
 }

@@ -36,9 +36,9 @@ verdict_place(struct story *story, struct fact *verdict)
 {
 	struct incident *one = story->incidents;
 
-	while (one != NULL && !explains(one, verdict))
+	while (one != nullptr && !explains(one, verdict))
 		one = one->next;
-	if (one == NULL)
+	if (one == nullptr)
 		one = incident_add(story, CAUSE_SICK, verdict->from, verdict->to, STORY_NOBODY);
 	verdict->incident = one;
 	if (one->cause != CAUSE_SICK)
@@ -47,7 +47,7 @@ verdict_place(struct story *story, struct fact *verdict)
 		incident_widen(one, verdict->from, verdict->from);
 		return;
 	}
-	if (one->fact == NULL || verdict->value > one->fact->value) {
+	if (one->fact == nullptr || verdict->value > one->fact->value) {
 		one->fact = verdict;
 		one->nodes = subjects(verdict);
 	}
@@ -97,7 +97,7 @@ part_fold(struct story *story, struct incident *one, struct incident *into)
 static void
 symptoms_fold(struct story *story, const struct fact *verdict)
 {
-	for (struct incident **at = &story->incidents, *one; (one = *at) != NULL;) {
+	for (struct incident **at = &story->incidents, *one; (one = *at) != nullptr;) {
 		if (!is_symptom(one, verdict)) {
 			at = &one->next;
 			continue;
@@ -126,14 +126,14 @@ is_part(const struct incident *one, const struct incident *exclusion)
 static bool
 is_echo(const struct incident *one, const struct incident *exclusion)
 {
-	return one->fact != NULL && one->fact->kind == FACT_LOSSY && exclusion->back_at != 0
+	return one->fact != nullptr && one->fact->kind == FACT_LOSSY && exclusion->back_at != 0
 	    && one->to < exclusion->back_at + 2 * MEASURE_NS;
 }
 
 static void
 exclusion_complete(struct story *story, struct incident *into)
 {
-	for (struct incident **at = &story->incidents, *one; (one = *at) != NULL;) {
+	for (struct incident **at = &story->incidents, *one; (one = *at) != nullptr;) {
 		if (!is_part(one, into)) {
 			at = &one->next;
 			continue;

@@ -23,9 +23,9 @@ static const struct { const char *name, *words; } reasons[] = {
 static struct nodes
 paused_nodes(const struct story *story, const struct incident *one, unsigned int reason)
 {
-	struct nodes nodes = { { 0 } };
+	struct nodes nodes = { {} };
 
-	if (one->fact != NULL && one->fact->reason == reason)
+	if (one->fact != nullptr && one->fact->reason == reason)
 		nodes_add(&nodes, one->fact->life->node);
 	FACTS_EACH(fact, story)
 		if (fact->incident == one && fact->reason == reason)
@@ -66,7 +66,7 @@ story_is_harmless(const struct story *story, const struct incident *one)
 {
 	if (one->cause != CAUSE_PAUSE && one->cause != CAUSE_UNDECIDED)
 		return false;
-	if (one->open || one->inferred || one->life != NULL || nodes_count(one->gone) > 0)
+	if (one->open || one->inferred || one->life != nullptr || nodes_count(one->gone) > 0)
 		return false;
 	FENCES_EACH(fence, story)
 		if (fence->incident == one)
@@ -185,7 +185,7 @@ void
 story_remarks(const struct story *story, struct fplay_out *out)
 {
 	struct words w = { story, &(struct incident) { .from = story->end }, out, out->at };
-	struct nodes missing = { { 0 } }, seen = { { 0 } }, aligned = { { 0 } }, said = { { 0 } };
+	struct nodes missing = { {} }, seen = { {} }, aligned = { {} }, said = { {} };
 
 	LIVES_EACH(life, story) {
 		const struct nodes node = nodes_of(life->node);

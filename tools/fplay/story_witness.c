@@ -18,12 +18,12 @@
 
 /* The texts that votequorum records, and the meaning of those that are faults. */
 static const struct { const char *text, *fault; } events[] = {
-	[WITNESS_HALF] = { "witness: half", NULL },
-	[WITNESS_WON] = { "witness: won", NULL },
-	[WITNESS_NO_HEIR] = { "witness: no heir", NULL },
-	[WITNESS_GAVE_UP] = { "witness: gave up", NULL },
-	[WITNESS_DROPPED] = { "witness: dropped", NULL },
-	[WITNESS_WORKS] = { "witness: works", NULL },
+	[WITNESS_HALF] = { "witness: half", nullptr },
+	[WITNESS_WON] = { "witness: won", nullptr },
+	[WITNESS_NO_HEIR] = { "witness: no heir", nullptr },
+	[WITNESS_GAVE_UP] = { "witness: gave up", nullptr },
+	[WITNESS_DROPPED] = { "witness: dropped", nullptr },
+	[WITNESS_WORKS] = { "witness: works", nullptr },
 	[WITNESS_HANGS] = { "witness: hangs", "the storage did not answer" },
 	[WITNESS_FAILS] = { "witness: fails", "the storage reported an error" },
 	[WITNESS_INVALID] = { "witness: invalid", "the storage had another or a damaged witness" },
@@ -48,7 +48,7 @@ story_witness_event(const struct fplay_event *event)
 static bool
 is_fault(const struct fact *fact)
 {
-	return events[fact->witness].fault != NULL;
+	return events[fact->witness].fault != nullptr;
 }
 
 /* --- incidents ------------------------------------------------------------------------------- */
@@ -57,16 +57,16 @@ is_fault(const struct fact *fact)
 static void
 faults_extend(struct story *story, const struct life *life)
 {
-	struct fact *fault = NULL;
+	struct fact *fault = nullptr;
 
 	WITNESS_EACH(fact, story) {
 		if (fact->life != life || (!is_fault(fact) && fact->witness != WITNESS_WORKS))
 			continue;
-		if (fault != NULL)
+		if (fault != nullptr)
 			fault->to = fact->from;
-		fault = is_fault(fact) ? fact : NULL;
+		fault = is_fault(fact) ? fact : nullptr;
 	}
-	if (fault != NULL) {
+	if (fault != nullptr) {
 		fault->to = life->end;
 		fault->open = life->ending < ENDING_STOP;
 	}
@@ -76,12 +76,12 @@ faults_extend(struct story *story, const struct life *life)
 static void
 faults_judge(struct story *story)
 {
-	struct incident *one = NULL;
+	struct incident *one = nullptr;
 
 	WITNESS_EACH(fault, story) {
 		if (!is_fault(fault))
 			continue;
-		if (one == NULL || (!one->open && fault->from > one->to + SLACK_NS))
+		if (one == nullptr || (!one->open && fault->from > one->to + SLACK_NS))
 			one = incident_add(story, CAUSE_WITNESS, fault->from, fault->to,
 			    STORY_NOBODY);
 		if (fault->to >= one->to)
@@ -97,11 +97,11 @@ faults_judge(struct story *story)
 static struct incident *
 incident_beside(const struct story *story, const struct fact *event, enum fact_kind kind)
 {
-	struct incident *found = NULL;
+	struct incident *found = nullptr;
 
 	FACTS_EACH(f, story)
-		if (f->kind == kind && f->life == event->life && f->incident != NULL
-		    && overlap(f, event->from, event->from) >= (found == NULL ? -SLACK_NS : 0))
+		if (f->kind == kind && f->life == event->life && f->incident != nullptr
+		    && overlap(f, event->from, event->from) >= (found == nullptr ? -SLACK_NS : 0))
 			found = f->incident;
 	return found;
 }
@@ -113,7 +113,7 @@ half_cause(const struct story *story, const struct fact *half)
 	struct incident *found = incident_beside(story, half, FACT_STALL);
 
 	INCIDENTS_EACH(one, story)
-		if (found == NULL && one->cause == CAUSE_START
+		if (found == nullptr && one->cause == CAUSE_START
 		    && nodes_has(&one->nodes, half->life->node)
 		    && is_near(one, half->from, half->from, STARTS_NS))
 			found = one;
@@ -167,15 +167,15 @@ say_witness(struct words *w)
 {
 	say(w, "$N could not use the witness for $T.");
 	for (enum witness_event kind = WITNESS_HANGS; kind <= WITNESS_RESTORED; kind++) {
-		const struct fact *first = NULL;
-		struct nodes nodes = { { 0 } };
+		const struct fact *first = nullptr;
+		struct nodes nodes = { {} };
 
 		WITNESS_EACH(fault, w->story)
 			if (fault->incident == w->one && fault->witness == kind) {
-				first = first != NULL ? first : fault;
+				first = first != nullptr ? first : fault;
 				nodes_add(&nodes, fault->life->node);
 			}
-		if (first != NULL) {
+		if (first != nullptr) {
 			say(w, " On $n, ", nodes);
 			say_fault(w, first);
 		}
@@ -193,7 +193,7 @@ struct claim {
 static struct claim
 claim_find(const struct story *story, const struct fact *half)
 {
-	struct claim claim = { .fault = NULL };
+	struct claim claim = { .fault = nullptr };
 	int64_t end = INT64_MAX;
 
 	FACTS_EACH(f, story) {
@@ -220,12 +220,13 @@ static bool
 say_refusal(struct words *w, struct nodes half, const struct claim *claim)
 {
 	const struct fact *no_heir = claim->event[WITNESS_NO_HEIR];
-	const bool faulty = claim->fault != NULL && claim->lacked;
+	const bool faulty = claim->fault != nullptr && claim->lacked;
 
-	if (claim->brief || (no_heir == NULL && !faulty && claim->event[WITNESS_GAVE_UP] == NULL))
+	if (claim->brief
+	    || (no_heir == nullptr && !faulty && claim->event[WITNESS_GAVE_UP] == nullptr))
 		return false;
 	say(w, " $n did not get the vote of the witness, because ", half);
-	if (no_heir != NULL)
+	if (no_heir != nullptr)
 		say(w, no_heir->detail ? "the other half had won it or had stopped later."
 		    : "no ring of all nodes had used it yet.");
 	else if (faulty)
@@ -239,7 +240,7 @@ say_refusal(struct words *w, struct nodes half, const struct claim *claim)
 void
 say_halves(struct words *w)
 {
-	struct nodes refused = { { 0 } }, won = { { 0 } }, dropped = { { 0 } };
+	struct nodes refused = { {} }, won = { {} }, dropped = { {} };
 
 	WITNESS_EACH(fact, w->story) {
 		struct nodes half;
@@ -255,7 +256,7 @@ say_halves(struct words *w)
 		claim = claim_find(w->story, fact);
 		if (!nodes_within(half, refused) && say_refusal(w, half, &claim))
 			refused = nodes_or(refused, half);
-		if (claim.event[WITNESS_WON] == NULL || nodes_within(half, won))
+		if (claim.event[WITNESS_WON] == nullptr || nodes_within(half, won))
 			continue;
 		say(w, " $n won the vote of the witness after $t.", half,
 		    claim.event[WITNESS_WON]->from - w->one->from);

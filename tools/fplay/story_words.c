@@ -16,7 +16,7 @@
 static void
 say_rings(struct words *w)
 {
-	struct nodes said = { { 0 } };
+	struct nodes said = { {} };
 	int64_t at = w->one->excluded_at;
 
 	for (size_t i = w->story->fact_count; i-- > 0;) {
@@ -47,7 +47,7 @@ say_pairs(struct words *w)
 
 	say(w, "Several paths were cut in one direction or both for about $T");
 	for (unsigned int node = 0; node < w->story->node_count; node++) {
-		struct nodes ends = { { 0 } };
+		struct nodes ends = { {} };
 
 		FACTS_EACH(f, w->story)
 			if (f->incident == w->one && earlier(f->life->node, f->peer) == node
@@ -71,7 +71,7 @@ is_address_loss(const struct fact *fact, const struct incident *one)
 static bool
 is_cut_by_address(const struct story *story, const struct incident *one)
 {
-	struct nodes isolated = { { 0 } };
+	struct nodes isolated = { {} };
 
 	FACTS_EACH(fact, story)
 		if (is_address_loss(fact, one) && fact->detail)
@@ -89,7 +89,7 @@ say_cut(struct words *w)
 		if (is_address_loss(fact, one))
 			say(w, "$n lost its address $s: it was removed, or its interface went "
 			    "down. ", nodes_of(fact->life->node), fact->address);
-	if (one->fact != NULL && nodes_count(one->senders) > 1 && nodes_count(one->receivers) > 1
+	if (one->fact != nullptr && nodes_count(one->senders) > 1 && nodes_count(one->receivers) > 1
 	    && nodes_count(nodes_or(one->senders, one->receivers)) > 2) {
 		say_pairs(w);
 		return;
@@ -101,11 +101,11 @@ say_cut(struct words *w)
 		    : "The network", one->senders, one->receivers);
 	else
 		say(w, "The network between $n was cut", one->senders);
-	say(w, one->fact != NULL ? " for about $T." : " for $T.");
+	say(w, one->fact != nullptr ? " for about $T." : " for $T.");
 	if (one->cause == CAUSE_PARTITION)
 		return;
-	if (one->fact != NULL && story_life(w->story, one->fact->peer, one->from,
-	    one->fact->to - SKEW_NS) == NULL)
+	if (one->fact != nullptr && story_life(w->story, one->fact->peer, one->from,
+	    one->fact->to - SKEW_NS) == nullptr)
 		say(w, " The records do not decide whether the other direction worked.");
 	else
 		say(w, " The other direction worked.");
@@ -131,7 +131,7 @@ static void
 say_undecided(struct words *w)
 {
 	const struct incident *one = w->one;
-	struct nodes unrecorded = { { 0 } }, silent = one->unheard;
+	struct nodes unrecorded = { {} }, silent = one->unheard;
 	bool sums = true;
 
 	STALLS_EACH(stall, w->story, one) {
@@ -139,7 +139,7 @@ say_undecided(struct words *w)
 		sums &= stall->life->sums;
 	}
 	NODES_EACH(node, &one->suspects)
-		if (story_life(w->story, node, one->from, one->from + one->stopped / 2) == NULL)
+		if (story_life(w->story, node, one->from, one->from + one->stopped / 2) == nullptr)
 			nodes_add(&unrecorded, node);
 	if (nodes_count(one->suspects) == 0) {
 		say(w, "No member was silent or left. The records do not decide why the ring was "
@@ -196,7 +196,7 @@ static void
 say_loss(struct words *w)
 {
 	const struct incident *one = w->one;
-	struct nodes paused = { { 0 } };
+	struct nodes paused = { {} };
 	uint64_t permille = 0;
 	int64_t pause = 0;
 
@@ -227,7 +227,7 @@ say_size(struct words *w)
 {
 	const struct fact *fact = w->one->fact;
 
-	if (fact == NULL)
+	if (fact == nullptr)
 		say(w, "Frames were too large for a path. The records do not decide for which.");
 	else
 		say(w, "Link $u $s $u bytes $P for about $T.", (uint64_t) fact->link, fact->detail
@@ -292,32 +292,32 @@ static const struct {
 	void (*say)(struct words *w);
 	const char *sentence;
 } causes[] = {
-	[CAUSE_UNDECIDED] = { "undecided", "Cause not decided", say_undecided, NULL },
-	[CAUSE_START] = { "start", "Start", say_start, NULL },
-	[CAUSE_STOP] = { "stop", "Stop", say_end, NULL },
-	[CAUSE_CRASH] = { "crash", "Crash", say_end, NULL },
-	[CAUSE_PAUSE] = { "pause", "Pause", say_pause, NULL },
-	[CAUSE_PARTITION] = { "partition", "Partition", say_cut, NULL },
-	[CAUSE_ONE_WAY] = { "one-way", "One-way cut", say_cut, NULL },
-	[CAUSE_LOSS] = { "loss", "Packet loss", say_loss, NULL },
-	[CAUSE_SIZE] = { "size", "Packet size limit", say_size, NULL },
-	[CAUSE_KEY] = { "key", "Wrong key", say_key, NULL },
-	[CAUSE_SLOW] = { "slow-client", "Slow client", say_slow, NULL },
-	[CAUSE_LINK] = { "link", "Failed link", NULL,
+	[CAUSE_UNDECIDED] = { "undecided", "Cause not decided", say_undecided, nullptr },
+	[CAUSE_START] = { "start", "Start", say_start, nullptr },
+	[CAUSE_STOP] = { "stop", "Stop", say_end, nullptr },
+	[CAUSE_CRASH] = { "crash", "Crash", say_end, nullptr },
+	[CAUSE_PAUSE] = { "pause", "Pause", say_pause, nullptr },
+	[CAUSE_PARTITION] = { "partition", "Partition", say_cut, nullptr },
+	[CAUSE_ONE_WAY] = { "one-way", "One-way cut", say_cut, nullptr },
+	[CAUSE_LOSS] = { "loss", "Packet loss", say_loss, nullptr },
+	[CAUSE_SIZE] = { "size", "Packet size limit", say_size, nullptr },
+	[CAUSE_KEY] = { "key", "Wrong key", say_key, nullptr },
+	[CAUSE_SLOW] = { "slow-client", "Slow client", say_slow, nullptr },
+	[CAUSE_LINK] = { "link", "Failed link", nullptr,
 	    "Link $u was down $P for about $T. The ring used another link." },
-	[CAUSE_COMMAND] = { "command", "New ring by command", NULL,
+	[CAUSE_COMMAND] = { "command", "New ring by command", nullptr,
 	    "A command had the ring formed anew." },
-	[CAUSE_SICK] = { "sick", "Sick member", say_loss, NULL },
-	[CAUSE_SILENCE] = { "silence", "Fell silent", say_end, NULL },
-	[CAUSE_GAP] = { "gap", "Gap in the records", say_gap, NULL },
-	[CAUSE_QUORUM] = { "quorum", "Loss of quorum", say_votes, NULL },
-	[CAUSE_FENCE] = { "fence", "Fence", NULL, "" },
-	[CAUSE_WITNESS] = { "witness", "Failed witness", say_witness, NULL },
-	[CAUSE_FRAMES] = { "frames", "Missing frames", NULL,
+	[CAUSE_SICK] = { "sick", "Sick member", say_loss, nullptr },
+	[CAUSE_SILENCE] = { "silence", "Fell silent", say_end, nullptr },
+	[CAUSE_GAP] = { "gap", "Gap in the records", say_gap, nullptr },
+	[CAUSE_QUORUM] = { "quorum", "Loss of quorum", say_votes, nullptr },
+	[CAUSE_FENCE] = { "fence", "Fence", nullptr, "" },
+	[CAUSE_WITNESS] = { "witness", "Failed witness", say_witness, nullptr },
+	[CAUSE_FRAMES] = { "frames", "Missing frames", nullptr,
 	    "$N answered probes, but other frames between $(it|them) and the ring were lost." },
-	[CAUSE_DISK] = { "disk", "Late disk", NULL,
+	[CAUSE_DISK] = { "disk", "Late disk", nullptr,
 	    "$N could not store the number of the next ring in time." },
-	[CAUSE_REFUSED] = { "refused", "Refused node", say_refused, NULL },
+	[CAUSE_REFUSED] = { "refused", "Refused node", say_refused, nullptr },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -330,8 +330,8 @@ struct quorums {
 static struct quorums
 quorums_find(const struct story *story, const struct incident *one)
 {
-	struct quorums q = { .kept = { { 0 } } };
-	struct nodes had = { { 0 } }, without = { { 0 } };
+	struct quorums q = { .kept = { {} } };
+	struct nodes had = { {} }, without = { {} };
 	int64_t at = one->settled_at + SETTLE_NS;
 
 	FACTS_EACH(fact, story)
@@ -369,14 +369,14 @@ is_untold(const struct fact *f, const struct incident *one, const struct nodes *
 static void
 say_losses(struct words *w, struct nodes named)
 {
-	const struct fact *said[STORY_NODES_MAX] = { NULL };	/* the last one of each node */
+	const struct fact *said[STORY_NODES_MAX] = { nullptr };	/* the last one of each node */
 
 	FACTS_EACH(loss, w->story) {
 		const bool lasts = loss->to >= loss->life->to;
-		struct nodes nodes = { { 0 } };
+		struct nodes nodes = { {} };
 
 		if (!is_untold(loss, w->one, &named)
-		    || (said[loss->life->node] != NULL && said[loss->life->node] >= loss))
+		    || (said[loss->life->node] != nullptr && said[loss->life->node] >= loss))
 			continue;
 		FACTS_EACH(f, w->story)
 			if (f >= loss && is_untold(f, w->one, &named)
@@ -397,9 +397,9 @@ say_exclusion(struct words *w, struct quorums q)
 	const struct incident *one = w->one;
 	const bool plain = !is_mutual(one) && nodes_within(one->gone, one->nodes)
 	    && one->cause != CAUSE_UNDECIDED
-	    && (one->fact != NULL || !nodes_meet(one->observers, one->nodes));
+	    && (one->fact != nullptr || !nodes_meet(one->observers, one->nodes));
 
-	if (!plain && one->fact == NULL) {
+	if (!plain && one->fact == nullptr) {
 		say_rings(w);
 	} else if (!plain) {
 		say(w, " The ring was divided.");
@@ -470,7 +470,7 @@ say_delivery(struct words *w)
 	else if (one->stopped > 0)
 		say(w, " Delivery stopped for $s$t.", one->at_least ? "at least " : "",
 		    relief.stopped);
-	else if (one->fact != NULL && one->fact->kind > FACT_KEY && one->fact->life->sums
+	else if (one->fact != nullptr && one->fact->kind > FACT_KEY && one->fact->life->sums
 	    && !one->parted)
 		say(w, " No stop of delivery was recorded.");
 	if (nodes_count(relief.bypassed) == 0 && relief.stopped_there < relief.stopped + SLACK_NS)
@@ -483,13 +483,13 @@ void
 story_text(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
 	struct words w = { story, one, out, out->at };
-	const bool ended = is_ending(one) || one->life != NULL;
+	const bool ended = is_ending(one) || one->life != nullptr;
 	const bool away = nodes_count(one->gone) > 0;
-	const struct quorums q = away ? quorums_find(story, one) : (struct quorums) { 0 };
+	const struct quorums q = away ? quorums_find(story, one) : (struct quorums) {};
 
 	if (one->by_fence)
 		say(&w, "$N fell silent because of a fence.");
-	else if (causes[one->cause].say != NULL)
+	else if (causes[one->cause].say != nullptr)
 		causes[one->cause].say(&w);
 	else
 		say(&w, causes[one->cause].sentence, (uint64_t) (one->fact ? one->fact->link : 0));
@@ -503,7 +503,7 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		say(&w, " $(It|They) stayed in the ring.");
 	else if (!ended && one->cause != CAUSE_START && one->cause != CAUSE_KEY
 	    && one->cause != CAUSE_PAUSE && one->cause < CAUSE_QUORUM)
-		say(&w, one->fact != NULL ? " No member was excluded because of it."
+		say(&w, one->fact != nullptr ? " No member was excluded because of it."
 		    : " No member was excluded.");
 	if (one->cause != CAUSE_QUORUM)
 		say_losses(&w, q.lost);

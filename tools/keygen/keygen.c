@@ -9,7 +9,6 @@
 #include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -59,7 +58,7 @@ target_find(char real[PATH_MAX])
 	struct stat status;
 
 	if (lstat(options.file, &status) == 0 && S_ISLNK(status.st_mode)
-	    && realpath(options.file, real) != NULL)
+	    && realpath(options.file, real) != nullptr)
 		options.file = real;
 	if (stat(options.file, &status) < 0)
 		return 0;
@@ -71,10 +70,10 @@ target_find(char real[PATH_MAX])
 static int
 source_read(uint8_t *key)
 {
-	int fd = options.source == NULL ? -1 : open(options.source, O_RDONLY | O_CLOEXEC);
+	int fd = options.source == nullptr ? -1 : open(options.source, O_RDONLY | O_CLOEXEC);
 	size_t len = 0;
 
-	if (options.source != NULL && fd < 0)
+	if (options.source != nullptr && fd < 0)
 		return fail(options.source, strerror(errno));
 	while (len < options.bytes) {
 		ssize_t got = fd < 0 ? getrandom(key + len, options.bytes - len, 0)
@@ -171,12 +170,12 @@ static int
 options_parse(int argc, char **argv)
 {
 	static const struct option names[] = {
-		{ "force", no_argument, NULL, 'f' }, { "help", no_argument, NULL, 'h' },
-		{ NULL, 0, NULL, 0 },
+		{ "force", no_argument, nullptr, 'f' }, { "help", no_argument, nullptr, 'h' },
+		{ nullptr, 0, nullptr, 0 },
 	};
 	int option;
 
-	while ((option = getopt_long(argc, argv, "k:s:r:m:lh", names, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "k:s:r:m:lh", names, nullptr)) != -1) {
 		switch (option) {
 		case 'k': options.file = optarg; break;
 		case 's':
@@ -209,7 +208,7 @@ main(int argc, char **argv)
 		return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 	printf("Corosync Cluster Engine Authentication key generator.\n"
 	    "Gathering %zu bits for key from %s.\n", options.bytes * 8,
-	    options.source == NULL ? "/dev/urandom" : options.source);
+	    options.source == nullptr ? "/dev/urandom" : options.source);
 	if (target_find(real) < 0 || source_read(key) < 0)
 		return EXIT_FAILURE;
 	printf("Writing corosync key to %s.\n", options.file);

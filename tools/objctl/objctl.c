@@ -62,7 +62,7 @@ read_path(const confdb_handle_t *confdb, const char *path, const struct entries 
 {
 	cs_error_t error;
 
-	if (confdb != NULL) {
+	if (confdb != nullptr) {
 		patience_begin(PROGRAM);
 		error = tree_read(*confdb, path, ret_entries);
 		patience_end();
@@ -88,7 +88,7 @@ show_path(const confdb_handle_t *confdb, const char *path, const struct entries 
     const struct options *options)
 {
 	static const char runtime[] = "runtime.";
-	struct entries entries = { 0 };
+	struct entries entries = {};
 	char longer[512];
 	bool found;
 
@@ -113,10 +113,10 @@ show_path(const confdb_handle_t *confdb, const char *path, const struct entries 
 static int
 show(const confdb_handle_t *confdb, char *const *word, int count, const struct options *options)
 {
-	struct entries file = { 0 };
+	struct entries file = {};
 	int status = EXIT_SUCCESS;
 
-	if (confdb == NULL && !tree_read_file(&file))
+	if (confdb == nullptr && !tree_read_file(&file))
 		return EXIT_FAILURE;
 	if (options->all || count == 0)
 		status = show_path(confdb, "", &file, options);
@@ -201,16 +201,16 @@ int
 main(int argc, char **argv)
 {
 	static const struct option names[] = {
-		{ "json", no_argument, NULL, OPTION_JSON },
-		{ "help", no_argument, NULL, 'h' },
-		{ 0 },
+		{ "json", no_argument, nullptr, OPTION_JSON },
+		{ "help", no_argument, nullptr, 'h' },
+		{},
 	};
 	struct options options = { .action = SHOW };
 	confdb_handle_t confdb;
 	cs_error_t error;
 	int option, status;
 
-	while ((option = getopt_long(argc, argv, "abncdwtp:vh", names, NULL)) != -1)
+	while ((option = getopt_long(argc, argv, "abncdwtp:vh", names, nullptr)) != -1)
 		if (!option_take(&options, option)) {
 			usage(stderr);
 			return EXIT_FAILURE;
@@ -221,7 +221,7 @@ main(int argc, char **argv)
 	}
 	error = connect_daemon(&confdb);
 	if (error == CS_ERR_LIBRARY && options.action == SHOW) {
-		status = show(NULL, argv + optind, argc - optind, &options);
+		status = show(nullptr, argv + optind, argc - optind, &options);
 	} else if (error != CS_OK) {
 		trouble_say(error, "Could not initialize the confdb API");
 		return EXIT_FAILURE;

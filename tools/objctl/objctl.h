@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_OBJCTL_H
 #define TOOLS_OBJCTL_H
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <corosync/confdb.h>

@@ -66,13 +66,10 @@ path_print(confdb_handle_t confdb, hdb_handle_t object)
 }
 
 static void
-on_key(confdb_handle_t confdb, confdb_change_type_t type, hdb_handle_t parent, hdb_handle_t object,
-    const void *object_name, size_t object_name_len, const void *key, size_t key_len,
+on_key(confdb_handle_t confdb, confdb_change_type_t type, hdb_handle_t, hdb_handle_t object,
+    const void *, size_t, const void *key, size_t key_len,
     const void *value, size_t value_len)
 {
-	(void) parent;
-	(void) object_name;
-	(void) object_name_len;
 	(void) printf("key_%s> ", type == OBJECT_KEY_DELETED ? "deleted" : "changed");
 	path_print(confdb, object);
 	(void) printf("%.*s", (int) key_len, (const char *) key);
@@ -84,10 +81,9 @@ on_key(confdb_handle_t confdb, confdb_change_type_t type, hdb_handle_t parent, h
 }
 
 static void
-on_object(confdb_handle_t confdb, hdb_handle_t parent, hdb_handle_t object, const void *name,
+on_object(confdb_handle_t confdb, hdb_handle_t parent, hdb_handle_t, const void *name,
     size_t name_len)
 {
-	(void) object;
 	(void) printf("object_created> ");
 	path_print(confdb, parent);
 	(void) printf("%.*s\n", (int) name_len, (const char *) name);

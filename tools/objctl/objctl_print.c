@@ -27,7 +27,7 @@ rank(const struct entry *entry)
 	const char *key = strrchr(entry->name, '.');
 	size_t i = 0;
 
-	while (key != NULL && i < ORDER_COUNT && strcmp(order[i], key + 1) != 0)
+	while (key != nullptr && i < ORDER_COUNT && strcmp(order[i], key + 1) != 0)
 		i++;
 	return i;
 }

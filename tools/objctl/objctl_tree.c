@@ -20,7 +20,7 @@
 static void *
 must(void *memory)
 {
-	if (memory == NULL) {
+	if (memory == nullptr) {
 		fprintf(stderr, "%s: no memory\n", PROGRAM);
 		exit(EXIT_FAILURE);
 	}
@@ -90,10 +90,10 @@ section_len(confdb_handle_t confdb, hdb_handle_t parent, const char *path, size_
 	const char *end = path + path_len, *dot = memchr(path, '.', path_len);
 	hdb_handle_t section;
 
-	if (dot == NULL || dot + 1 == end)
+	if (dot == nullptr || dot + 1 == end)
 		return 0;
 	dot = memchr(dot + 1, '.', (size_t) (end - dot - 1));
-	path_len = (size_t) ((dot != NULL ? dot : end) - path);
+	path_len = (size_t) ((dot != nullptr ? dot : end) - path);
 	/* No other name may have a dot. */
 	return child_find(confdb, parent, path, path_len, &section) == CS_ERR_INVALID_PARAM ? 0 :
 	    path_len;
@@ -114,7 +114,7 @@ keys_read(confdb_handle_t confdb, hdb_handle_t object, const char *path, const c
 		error = confdb_key_iter_typed2(confdb, object, key, &value, &len, &type);
 		if (error != CS_OK)
 			break;
-		if (wanted == NULL || strcmp(wanted, key) == 0)
+		if (wanted == nullptr || strcmp(wanted, key) == 0)
 			entries_add(entries, path, key, type, value, len);
 		else
 			free(value);
@@ -158,7 +158,7 @@ object_read(confdb_handle_t confdb, hdb_handle_t object, const char *path, const
 	entries->found |= rest[0] == '\0';
 	/* The last word may be the name of a key. */
 	if (rest[wanted_len] == '\0')
-		error = keys_read(confdb, object, path, rest[0] == '\0' ? NULL : rest, entries);
+		error = keys_read(confdb, object, path, rest[0] == '\0' ? nullptr : rest, entries);
 	if (error == CS_OK)
 		error = confdb_object_iter_start(confdb, object);
 	while (error == CS_OK) {
@@ -195,9 +195,9 @@ name_fold(char *name)
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
 		const size_t len = strlen(lists[i]);
 		const char *dot = strncmp(name, lists[i], len) == 0 ? strchr(name + len, '.') :
-		    NULL;
+		    nullptr;
 
-		if (dot != NULL)
+		if (dot != nullptr)
 			memmove(name + len, dot + 1, strlen(dot + 1) + 1);
 	}
 }
@@ -208,13 +208,13 @@ line_take(char *line, struct entries *entries)
 {
 	char *behind = strstr(line, " ("), *value = strstr(line, ") = "), *key, *one_name;
 
-	if (behind == NULL || value == NULL || value < behind)
+	if (behind == nullptr || value == nullptr || value < behind)
 		return;
 	*behind = '\0';
 	value += strlen(") = ");
 	value[strcspn(value, "\n")] = '\0';
 	key = strrchr(line, '.');
-	if (key == NULL)
+	if (key == nullptr)
 		return;
 	one_name = must(strdup(line));
 	name_fold(line);
@@ -231,7 +231,7 @@ static int
 daemon_ask(FILE *messages, pid_t *ret_pid, int *ret_fd)
 {
 	static char program[] = "corosync", test[] = "--test", print[] = "--print";
-	char *const argv[] = { program, test, print, NULL };
+	char *const argv[] = { program, test, print, nullptr };
 	posix_spawn_file_actions_t actions;
 	char path[PATH_SIZE];
 	int ends[2], r;
@@ -240,14 +240,14 @@ daemon_ask(FILE *messages, pid_t *ret_pid, int *ret_fd)
 		return -errno;
 	(void) posix_spawn_file_actions_init(&actions);
 	(void) posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-	if (messages != NULL)
+	if (messages != nullptr)
 		(void) posix_spawn_file_actions_adddup2(&actions, fileno(messages), STDERR_FILENO);
 	(void) posix_spawn_file_actions_addclose(&actions, ends[0]);
 	(void) posix_spawn_file_actions_addclose(&actions, ends[1]);
 	/* Prefer the daemon beside this program, whose directory may not be in PATH. */
 	if (!proc_path_beside(program, path, sizeof path) || access(path, X_OK) != 0)
 		memcpy(path, program, sizeof program);
-	r = posix_spawnp(ret_pid, path, &actions, NULL, argv, environ);
+	r = posix_spawnp(ret_pid, path, &actions, nullptr, argv, environ);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	(void) close(ends[1]);
 	*ret_fd = ends[0];
@@ -262,7 +262,7 @@ messages_end(FILE *messages, bool wanted)
 {
 	int c;
 
-	if (messages == NULL)
+	if (messages == nullptr)
 		return;
 	rewind(messages);
 	while (wanted && (c = getc(messages)) != EOF)
@@ -273,7 +273,7 @@ messages_end(FILE *messages, bool wanted)
 bool
 tree_read_file(struct entries *entries)
 {
-	char *line = NULL;
+	char *line = nullptr;
 	size_t size = 0;
 	FILE *file, *messages = tmpfile();
 	pid_t pid;

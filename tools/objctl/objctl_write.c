@@ -56,7 +56,7 @@ children_visit(confdb_handle_t confdb, hdb_handle_t parent, const char *path, si
     object_visitor visitor, void *data)
 {
 	const char *dot = memchr(path, '.', path_len);
-	size_t len = dot != NULL ? (size_t) (dot - path) : path_len;
+	size_t len = dot != nullptr ? (size_t) (dot - path) : path_len;
 	cs_error_t error = named_visit(confdb, parent, path, len, path_len, visitor, data);
 
 	if (error != CS_ERR_ACCESS)
@@ -76,11 +76,10 @@ objects_visit(confdb_handle_t confdb, const char *path, size_t path_len, object_
 }
 
 static cs_error_t
-visit_take(confdb_handle_t confdb, hdb_handle_t object, void *data)
+visit_take(confdb_handle_t, hdb_handle_t object, void *data)
 {
 	hdb_handle_t *ret_object = data;
 
-	(void) confdb;
 	*ret_object = object;
 	return CS_OK;
 }
@@ -104,7 +103,7 @@ path_make(confdb_handle_t confdb, const char *path, size_t path_len, bool is_new
 		size_t len = section_len(confdb, object, path, (size_t) (end - path));
 
 		if (len == 0)
-			len = (size_t) ((dot != NULL ? dot : end) - path);
+			len = (size_t) ((dot != nullptr ? dot : end) - path);
 		error = is_new && path + len == end ? CS_ERR_ACCESS :
 		    child_find(confdb, object, path, len, &child);
 		if (error == CS_ERR_ACCESS)
@@ -133,9 +132,8 @@ create_object(confdb_handle_t confdb, const char *path, bool is_new)
 }
 
 static cs_error_t
-visit_destroy(confdb_handle_t confdb, hdb_handle_t object, void *data)
+visit_destroy(confdb_handle_t confdb, hdb_handle_t object, void *)
 {
-	(void) data;
 	return confdb_object_destroy(confdb, object);
 }
 
@@ -151,12 +149,12 @@ visit_delete_key(confdb_handle_t confdb, hdb_handle_t object, void *data)
 int
 delete_path(confdb_handle_t confdb, char *path)
 {
-	char *dot = strrchr(path, '.'), *key = dot != NULL ? dot + 1 : path;
-	const size_t object_len = dot != NULL ? (size_t) (dot - path) : 0;
+	char *dot = strrchr(path, '.'), *key = dot != nullptr ? dot + 1 : path;
+	const size_t object_len = dot != nullptr ? (size_t) (dot - path) : 0;
 	cs_error_t error;
 
 	patience_begin(PROGRAM);
-	error = objects_visit(confdb, path, strlen(path), visit_destroy, NULL);
+	error = objects_visit(confdb, path, strlen(path), visit_destroy, nullptr);
 	if (error == CS_ERR_ACCESS)
 		error = objects_visit(confdb, path, object_len, visit_delete_key, key);
 	patience_end();
@@ -182,9 +180,9 @@ static bool
 is_sibling(const char *path, const char *other)
 {
 	const char *dot = strrchr(path, '.');
-	const size_t len = dot != NULL ? (size_t) (dot + 1 - path) : 0;
+	const size_t len = dot != nullptr ? (size_t) (dot + 1 - path) : 0;
 
-	return len > 0 && strncmp(path, other, len) == 0 && strchr(other + len, '.') == NULL;
+	return len > 0 && strncmp(path, other, len) == 0 && strchr(other + len, '.') == nullptr;
 }
 
 /* Returns the parent of the path's object, or 0 unless each name before it means exactly one
@@ -194,7 +192,7 @@ sole_parent_find(confdb_handle_t confdb, const char *path)
 {
 	hdb_handle_t parent = OBJECT_PARENT_HANDLE, child, other;
 
-	for (const char *dot; (dot = strchr(path, '.')) != NULL; path = dot + 1) {
+	for (const char *dot; (dot = strchr(path, '.')) != nullptr; path = dot + 1) {
 		const size_t len = (size_t) (dot - path);
 		const bool is_sole = section_len(confdb, parent, path, strlen(path)) == 0
 		    && confdb_object_find(confdb, parent, path, len, &child) == CS_OK
@@ -266,9 +264,9 @@ assign(struct writer *writer, char *text, size_t len)
 	char *equals = strchr(text, '='), *dot = equals;
 	cs_error_t error;
 
-	while (dot != NULL && dot > text && *dot != '.')
+	while (dot != nullptr && dot > text && *dot != '.')
 		dot--;
-	if (equals == NULL || dot == text || equals - dot > CONFDB_NAME_MAX) {
+	if (equals == nullptr || dot == text || equals - dot > CONFDB_NAME_MAX) {
 		fprintf(stderr, "%s: '%s' is not OBJECT.KEY=VALUE\n", PROGRAM, text);
 		return EXIT_FAILURE;
 	}
@@ -297,7 +295,7 @@ write_key(confdb_handle_t confdb, const char *text, bool is_new)
 	char *copy = strdup(text);
 	int status;
 
-	if (copy == NULL) {
+	if (copy == nullptr) {
 		fprintf(stderr, "%s: no memory\n", PROGRAM);
 		return EXIT_FAILURE;
 	}
@@ -313,9 +311,9 @@ spaces_drop(char *text)
 	char *equals = strchr(text, '='), *end = equals, *value;
 	size_t len;
 
-	if (equals == NULL)
+	if (equals == nullptr)
 		return;
-	while (end > text && strchr(" \t", end[-1]) != NULL)
+	while (end > text && strchr(" \t", end[-1]) != nullptr)
 		end--;
 	value = equals + 1 + strspn(equals + 1, " \t");
 	len = strlen(value);
@@ -331,7 +329,7 @@ has_saved_spaces(const char *line)
 {
 	const char *equals = strchr(line, '=');
 
-	if (equals == NULL || equals == line || strchr(" \t", equals[-1]) != NULL)
+	if (equals == nullptr || equals == line || strchr(" \t", equals[-1]) != nullptr)
 		return false;
 	return equals[1] == ' ' || line[strlen(line) - 1] == ' ';
 }
@@ -347,7 +345,7 @@ line_take(char *line, void *writer)
 	lines_trim(line);
 	spaces_drop(line);
 	value = strchr(line, '=');
-	value = value != NULL ? value + 1 : line + strlen(line);
+	value = value != nullptr ? value + 1 : line + strlen(line);
 	if (strcmp(value, BINARY_SHOWN) == 0)
 		fprintf(stderr, "%s: warning: '%s' sets that text, and not the binary value; save "
 		    "binary values with -b\n", PROGRAM, line);
@@ -361,7 +359,7 @@ load_file(confdb_handle_t confdb, const char *path, bool is_new)
 	struct writer writer = { .confdb = confdb, .is_new = is_new };
 	bool good;
 
-	if (file == NULL) {
+	if (file == nullptr) {
 		fprintf(stderr, "%s: cannot open %s: %s\n", PROGRAM, path, strerror(errno));
 		return EXIT_FAILURE;
 	}

@@ -6,7 +6,6 @@
  */
 #ifndef TOOLS_OBJCTL_WRITE_H
 #define TOOLS_OBJCTL_WRITE_H
-#include <stdbool.h>
 
 #include <corosync/confdb.h>
 

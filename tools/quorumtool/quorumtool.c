@@ -288,16 +288,16 @@ int
 main(int argc, char **argv)
 {
 	static const struct option longs[] = {
-		{ "json", no_argument, NULL, OPTION_JSON },
-		{ "predict", required_argument, NULL, OPTION_PREDICT },
-		{ "help", no_argument, NULL, 'h' },
-		{ "version", no_argument, NULL, 'V' },
-		{ NULL, 0, NULL, 0 },
+		{ "json", no_argument, nullptr, OPTION_JSON },
+		{ "predict", required_argument, nullptr, OPTION_PREDICT },
+		{ "help", no_argument, nullptr, 'h' },
+		{ "version", no_argument, nullptr, 'V' },
+		{ nullptr, 0, nullptr, 0 },
 	};
 	struct options options = { .command = COMMAND_STATUS };
 	int option;
 
-	while ((option = getopt_long(argc, argv, "VHaslpmfe:v:hin:o:", longs, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "VHaslpmfe:v:hin:o:", longs, nullptr)) != -1) {
 		if (option == 'V') {
 			(void) printf(PROGRAM " version: %s\n", PACKAGE_VERSION);
 			return EXIT_SUCCESS;

@@ -5,7 +5,6 @@
  */
 #ifndef TOOLS_QUORUMTOOL_H
 #define TOOLS_QUORUMTOOL_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -19,7 +18,7 @@
 #define NAME_BYTES		256u
 #define PROVIDER_VOTES		"corosync_votequorum"
 
-_Static_assert(NODES_MAX <= WITNESS_IDS_MAX, "all nodes fit into a list of ids");
+static_assert(NODES_MAX <= WITNESS_IDS_MAX, "all nodes fit into a list of ids");
 
 enum order { ORDER_ADDRESS, ORDER_NAME, ORDER_ID };
 

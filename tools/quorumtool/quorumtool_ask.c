@@ -39,7 +39,7 @@ static void
 wait_say(const struct daemon *daemon)
 {
 	static char said[NAME_BYTES];
-	char *reason = NULL, limit[32] = "";
+	char *reason = nullptr, limit[32] = "";
 	uint32_t seconds = 0;
 
 	if (daemon->is_quiet)
@@ -76,7 +76,7 @@ static void
 on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, uint32_t count,
     const uint32_t *list)
 {
-	const void *context = NULL;
+	const void *context = nullptr;
 	union { const void *context; struct status *status; } to;
 
 	(void) quorum_context_get(handle, &context);
@@ -97,7 +97,7 @@ quorum_connect(quorum_handle_t *handle)
 	cs_error_t error;
 
 	PATIENCE_RETRY(error, quorum_model_initialize(handle, QUORUM_MODEL_V1,
-	    (quorum_model_data_t *) (void *) &model, &type, NULL));
+	    (quorum_model_data_t *) (void *) &model, &type, nullptr));
 	return error == CS_OK ? quorum_trackstart(*handle, CS_TRACK_CHANGES) : error;
 }
 
@@ -116,13 +116,13 @@ daemon_connect(struct daemon *daemon)
 	error = quorum_connect(&daemon->quorum);
 	if (error != CS_OK)
 		return complain("Cannot initialize QUORUM service", error);
-	error = corosync_cfg_initialize(&daemon->cfg, NULL);
+	error = corosync_cfg_initialize(&daemon->cfg, nullptr);
 	if (error == CS_OK)
 		error = corosync_cfg_local_get(daemon->cfg, &daemon->own_id);
 	if (error != CS_OK)
 		return complain("Cannot initialise CFG service", error);
 	if (strcmp(daemon->provider, PROVIDER_VOTES) == 0) {
-		error = votequorum_initialize(&daemon->votes, NULL);
+		error = votequorum_initialize(&daemon->votes, nullptr);
 		if (error != CS_OK)
 			return complain("Cannot initialise VOTEQUORUM service", error);
 	}
@@ -146,12 +146,12 @@ daemon_disconnect(struct daemon *daemon)
 static void
 name_resolve(const char *address, char name[NAME_BYTES])
 {
-	struct addrinfo hints = { .ai_flags = AI_NUMERICHOST }, *found = NULL;
+	struct addrinfo hints = { .ai_flags = AI_NUMERICHOST }, *found = nullptr;
 
 	(void) snprintf(name, NAME_BYTES, "%s", address);
-	if (getaddrinfo(address, NULL, &hints, &found) != 0)
+	if (getaddrinfo(address, nullptr, &hints, &found) != 0)
 		return;
-	if (getnameinfo(found->ai_addr, found->ai_addrlen, name, NAME_BYTES, NULL, 0,
+	if (getnameinfo(found->ai_addr, found->ai_addrlen, name, NAME_BYTES, nullptr, 0,
 	    NI_NAMEREQD) != 0)
 		(void) snprintf(name, NAME_BYTES, "%s", address);
 	freeaddrinfo(found);
@@ -163,7 +163,7 @@ names_get(const struct daemon *daemon, bool addresses, struct status *status)
 	static corosync_cfg_node_t node[NODES_MAX];
 	size_t count = 0;
 
-	if (corosync_cfg_nodes_get(daemon->cfg, NULL, NODES_MAX, &count, node) != CS_OK)
+	if (corosync_cfg_nodes_get(daemon->cfg, nullptr, NODES_MAX, &count, node) != CS_OK)
 		return;
 	patience_end();		/* the system's names may take long */
 	for (size_t i = 0; i < count && i < NODES_MAX; i++)

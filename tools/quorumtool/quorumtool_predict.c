@@ -25,7 +25,7 @@ daemon_ask(const char *steps, struct vq_wire_prediction *answer)
 	uint64_t handle;
 	cs_error_t error;
 
-	if (session == NULL)
+	if (session == nullptr)
 		return CS_ERR_NO_MEMORY;
 	error = session_begin(&handles, session, "votequorum", /* data_rings= */ false, &handle);
 	if (error != CS_OK)
@@ -78,7 +78,7 @@ prediction_show(const char *steps)
 	struct vq_wire_prediction answer;
 	cs_error_t error;
 
-	if (plan.fault != NULL) {
+	if (plan.fault != nullptr) {
 		(void) fprintf(stderr, PROGRAM ": step %zu %s\n", plan.count + 1, plan.fault);
 		return EXIT_FAILURE;
 	}
@@ -87,7 +87,7 @@ prediction_show(const char *steps)
 		PATIENCE_RETRY(error, daemon_ask(steps, &answer));
 		patience_end();
 	} else {
-		answer = vq_predict(NULL, steps);
+		answer = vq_predict(nullptr, steps);
 		error = (cs_error_t) answer.reply.error;
 	}
 	if (error != CS_OK) {

@@ -146,11 +146,11 @@ votes_print(const struct votequorum_info *votes)
 static void
 text_print(const struct status *status, const struct look *look)
 {
-	const time_t now = time(NULL);
+	const time_t now = time(nullptr);
 	struct tm local;
 	char date[64] = "";
 
-	if (localtime_r(&now, &local) != NULL)
+	if (localtime_r(&now, &local) != nullptr)
 		(void) strftime(date, sizeof date, "%a %b %e %H:%M:%S %Y", &local);
 	heading("Quorum information");
 	(void) printf("Date:             %s\n", date);
@@ -227,7 +227,7 @@ status_json(const struct status *status)
 	json_object *object = json_new_object(), *ring, *members;
 
 	json_add(object, "provider",
-	    status->provider[0] != '\0' ? json_new_string(status->provider) : NULL);
+	    status->provider[0] != '\0' ? json_new_string(status->provider) : nullptr);
 	json_add_uint(object, "nodeid", status->own_id);
 	ring = json_add_object(object, "ring");
 	json_add_uint(ring, "nodeid", status->ring.nodeid);

@@ -57,7 +57,7 @@ file_map(const char *path, size_t *ret_len)
 	if (!S_ISREG(status.st_mode))
 		fail("%s is not a regular file.", path);
 	*ret_len = (size_t) status.st_size;
-	file = mmap(NULL, MAX(*ret_len, 1), PROT_READ, MAP_PRIVATE, fd, 0);
+	file = mmap(nullptr, MAX(*ret_len, 1), PROT_READ, MAP_PRIVATE, fd, 0);
 	if (file == MAP_FAILED)
 		fail("Cannot read %s: %s.", path, strerror(errno));
 	(void) close(fd);
@@ -97,7 +97,7 @@ piece_read(struct pace *pace, const struct member *donor, uint64_t position, uin
 		data->iov_len = 0;
 		error = piece_ask(pace, donor, &head, data);
 		if (offset > 0 && (error == CS_ERR_NOT_EXIST || error == CS_ERR_TRY_AGAIN))
-			return (struct operator_head) { 0 };
+			return (struct operator_head) {};
 		if (error == CS_ERR_FAILED_OPERATION)
 			return (struct operator_head) { .error = error };
 		if (error != CS_ERR_TRY_AGAIN) {
@@ -125,7 +125,7 @@ bytes_write(uint64_t sum, const void *data, size_t len, const char *path)
 static cs_error_t
 state_save(const struct member *donor, struct backup *backup, const char *path)
 {
-	struct iovec data = { 0 };
+	struct iovec data = {};
 	struct operator_head first;
 	struct backup head;
 	struct pace pace;
@@ -211,7 +211,7 @@ static void
 backup_warn(const struct group *group, const struct backup *backup)
 {
 	uint64_t position = backup->words.position;
-	const struct member *newest = NULL;
+	const struct member *newest = nullptr;
 
 	MEMBERS_FOREACH(member, group)
 		if (member->says[REPORT_ORIGIN] == backup->words.origin
@@ -220,7 +220,7 @@ backup_warn(const struct group *group, const struct backup *backup)
 			newest = member;
 			position = backup_position(group, member);
 		}
-	if (newest != NULL)
+	if (newest != nullptr)
 		fprintf(stderr, PROGRAM ": Warning: This backup may lack acknowledged commands. "
 		    "Save the later state at position %" PRIu64 " too, with --node %" PRIu32 ".\n",
 		    position, newest->nodeid);
@@ -310,10 +310,10 @@ last_copy_save(struct group *group, const struct member *taker)
 	int fd;
 
 	if (taker->says[REPORT_ON_DISK] || taker->says[REPORT_LOGGED] == 0)
-		return NULL;
+		return nullptr;
 	MEMBERS_FOREACH(member, group)
 		if (member->id != taker->id && member_is_ready(member))
-			return NULL;
+			return nullptr;
 	(void) snprintf(path, sizeof path, "%s/replica-state.XXXXXX", temporary_directory());
 	if ((fd = mkstemp(path)) < 0 || close(fd) != 0)
 		fail("Cannot save the present state as %s: %s. Set TMPDIR to another directory.",
@@ -340,7 +340,7 @@ restore_run(struct group *group, const char *path)
 	const char *saved;
 	cs_error_t error;
 
-	if (fault != NULL)
+	if (fault != nullptr)
 		fail("%s %s.", is_stream(path) ? "Standard input" : path, fault);
 	/* The others keep their state until this program has read the backup. */
 	taker = *group_oldest(group, group_require(group));
@@ -373,7 +373,7 @@ restore_run(struct group *group, const char *path)
 		group_fail(group, "The replica that got the backup has stopped or left. Its "
 		    "program may be unable to read this state. Start it again, and check which "
 		    "state the group has.");
-	if (saved != NULL)
+	if (saved != nullptr)
 		(void) unlink(saved);
 	printf("The replicas go on with the state that was saved at position %" PRIu64 ".\n",
 	    backup.words.position);

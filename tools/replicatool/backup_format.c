@@ -44,5 +44,5 @@ backup_check(struct backup *backup, const uint8_t *file, size_t len)
 	if (backup->words.bytes != len - sizeof *backup)
 		return "is damaged: it does not have the size with which it was saved";
 	operator_words_copy(&sum, file + len, sizeof sum);
-	return sum == backup_sum(0, file, len) ? NULL : "is damaged: its checksum is wrong";
+	return sum == backup_sum(0, file, len) ? nullptr : "is damaged: its checksum is wrong";
 }

@@ -21,7 +21,7 @@ temporary_directory(void)
 {
 	const char *directory = getenv("TMPDIR");
 
-	return directory != NULL && directory[0] != '\0' ? directory : "/var/tmp";
+	return directory != nullptr && directory[0] != '\0' ? directory : "/var/tmp";
 }
 
 static int

@@ -76,20 +76,19 @@ on_members(cpg_handle_t handle, const struct cpg_name *name, const struct cpg_ad
 
 /* A question to all is answered by those who are members when it is delivered. */
 static void
-on_message(cpg_handle_t handle, const struct cpg_name *name, uint32_t nodeid, uint32_t pid,
+on_message(cpg_handle_t handle, const struct cpg_name *, uint32_t nodeid, uint32_t pid,
     void *message, size_t len)
 {
 	struct operator_head head;
 	const uint8_t *data;
 
-	(void) name;
 	if (!operator_head_read(&head, message, len) || len - sizeof head > sizeof channel.data)
 		return;
 	data = (const uint8_t *) message + sizeof head;
 	len -= sizeof head;
 	if (head.type == OPERATOR_STATUS)
 		(void) operator_send(handle, &(struct operator_head) { .type = OPERATOR_ANSWER,
-		    .ticket = head.ticket, .error = CS_ERR_NOT_EXIST }, NULL, 0);
+		    .ticket = head.ticket, .error = CS_ERR_NOT_EXIST }, nullptr, 0);
 	if (head.ticket != channel.question.ticket)
 		return;
 	channel.delivered = true;
@@ -171,7 +170,7 @@ channel_open(struct group *group)
 		error = cpg_fd_get(channel.cpg, &channel.fd);
 	if (error == CS_OK)
 		error = cpg_local_get(channel.cpg, &local_nodeid);
-	if (error == CS_OK && group != NULL) {
+	if (error == CS_OK && group != nullptr) {
 		const struct cpg_name name = name_make(OPERATOR_GROUP_PREFIX, group);
 
 		PATIENCE_RETRY(error, cpg_join(channel.cpg, &name));
@@ -268,7 +267,7 @@ silent_members_add(struct group *group)
 	for (int i = 0; i < count; i++) {
 		struct member *member = group_add(group, list[i].nodeid, list[i].pid);
 
-		if (member != NULL)
+		if (member != nullptr)
 			(void) snprintf(member->reason, sizeof member->reason, "%s",
 			    member_is_here(member->nodeid, member->pid)
 			    ? "The process does not answer. It may be frozen."
@@ -285,26 +284,27 @@ channel_survey(struct group *group)
 	group->voters_term = group->count = group->voter_count = 0;
 	if (error == CS_OK)
 		error = question_ask(&(struct operator_head) { .type = OPERATOR_STATUS },
-		    &(struct iovec) { 0 }, MIN(options.timeout_ns, PATIENCE_SECONDS * SEC_NS));
+		    &(struct iovec) {}, MIN(options.timeout_ns, PATIENCE_SECONDS * SEC_NS));
 	if (error == CS_OK)
 		error = silent_members_add(group);
 	if (error != CS_OK)
-		channel.group = NULL;
+		channel.group = nullptr;
 	return error;
 }
 
 struct group *
 channel_groups(size_t *ret_count)
 {
-	struct cpg_iteration_description_t entry = { 0 };
+	struct cpg_iteration_description_t entry = {};
 	cpg_iteration_handle_t iteration;
-	struct group *groups = NULL;
+	struct group *groups = nullptr;
 	size_t count = 0;
 	cs_error_t error;
 
-	channel_require(channel_open(NULL));
+	channel_require(channel_open(nullptr));
 	patience_begin(PROGRAM);
-	PATIENCE_RETRY(error, cpg_iteration_initialize(channel.cpg, CPG_ITERATION_NAME_ONLY, NULL,
+	PATIENCE_RETRY(error,
+	    cpg_iteration_initialize(channel.cpg, CPG_ITERATION_NAME_ONLY, nullptr,
 	    &iteration));
 	while (error == CS_OK && (error = cpg_iteration_next(iteration, &entry)) == CS_OK) {
 		char name[sizeof groups->name] = "";
@@ -321,7 +321,7 @@ channel_groups(size_t *ret_count)
 		if (i < count)
 			continue;
 		more = reallocarray(groups, count + 1, sizeof *groups);
-		if (more == NULL)
+		if (more == nullptr)
 			fail("There is not enough memory.");
 		groups = more;
 		memcpy(groups[count++].name, name, sizeof name);

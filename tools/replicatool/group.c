@@ -19,7 +19,7 @@ group_add(struct group *group, uint32_t nodeid, uint32_t pid)
 	while (at < end && (at->nodeid < nodeid || (at->nodeid == nodeid && at->pid < pid)))
 		at++;
 	if (group->count == MEMBERS_MAX || (at < end && at->nodeid == nodeid && at->pid == pid))
-		return NULL;
+		return nullptr;
 	memmove(at + 1, at, (size_t) (end - at) * sizeof *at);
 	*at = (struct member) { .nodeid = nodeid, .pid = pid };
 	group->count++;
@@ -36,7 +36,7 @@ group_report_add(struct group *group, uint32_t nodeid, uint32_t pid,
 
 	if (head->error != CS_OK || head->replica == 0 || head->total > len / WORD_BYTES
 	    || head->offset > REPLICA_COUNT_MAX || reason_at > len
-	    || (member = group_add(group, nodeid, pid)) == NULL)
+	    || (member = group_add(group, nodeid, pid)) == nullptr)
 		return;
 	member->id = head->replica;
 	operator_words_copy(member->says, data, MIN(word_count * WORD_BYTES, sizeof member->says));
@@ -85,13 +85,13 @@ group_ready_count(const struct group *group)
 size_t
 group_ready_nodes(const struct group *group, size_t counts[MEMBERS_MAX])
 {
-	const struct member *last = NULL;
+	const struct member *last = nullptr;
 	size_t count = 0;
 
 	MEMBERS_FOREACH(member, group) {
 		if (!member_is_ready(member))
 			continue;
-		if (last == NULL || last->nodeid != member->nodeid)
+		if (last == nullptr || last->nodeid != member->nodeid)
 			counts[count++] = 0;
 		counts[count - 1]++;
 		last = member;
@@ -111,10 +111,10 @@ member_rank(const struct member *member)
 const struct member *
 group_best(const struct group *group)
 {
-	const struct member *best = NULL;
+	const struct member *best = nullptr;
 
 	MEMBERS_FOREACH(member, group)
-		if (member->id != 0 && (best == NULL || member_rank(member) > member_rank(best)
+		if (member->id != 0 && (best == nullptr || member_rank(member) > member_rank(best)
 		    || (member_rank(member) == member_rank(best)
 		    && member->says[REPORT_APPLIED] > best->says[REPORT_APPLIED])))
 			best = member;

@@ -34,9 +34,8 @@ bytes_alloc(size_t bytes)
 }
 
 static void
-bytes_free(void *data, size_t bytes)
+bytes_free(void *data, size_t)
 {
-	(void) bytes;
 	free(data);
 }
 
@@ -64,17 +63,17 @@ note_read(const struct files *files, const char *file, const struct core *core,
 	*note = suspect_read(files, file);
 	if (suspect_is_logged(core, note)) {
 		entry = log_at(&core->log, note->position - 1);
-		return entry->head.len != WIRE_BARRIER ? entry : NULL;
+		return entry->head.len != WIRE_BARRIER ? entry : nullptr;
 	}
 	if (note->position <= core->commit || note->origin != core->origin)
-		return NULL;
+		return nullptr;
 	if (files->read(files->context, file, SUSPECT_BYTES, head, sizeof *head) != 0)
-		return NULL;
+		return nullptr;
 	wire_copy(head, head, sizeof *head);
 	if (head->len > REPLICA_COMMAND_MAX || files->read(files->context, file,
 	    SUSPECT_BYTES + sizeof *head, entry->data, (size_t) head->len) != 0)
-		return NULL;
-	return suspect_sum(head, entry->data) == note->sum ? entry : NULL;
+		return nullptr;
+	return suspect_sum(head, entry->data) == note->sum ? entry : nullptr;
 }
 
 static void
@@ -84,7 +83,7 @@ suspects_find(const struct files *files, struct finding *finding)
 
 	core->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
 	finding->crashed = note_read(files, SUSPECT_CRASH_FILE, core, &core->crash);
-	if (finding->crashed == NULL)
+	if (finding->crashed == nullptr)
 		finding->unfinished = note_read(files, SUSPECT_UNFINISHED_FILE, core,
 		    &finding->unfinished_note);
 }
@@ -151,9 +150,9 @@ finding_show(const struct finding *finding)
 	    core->log.base, core->restore.total, core->commit, core->log.end);
 	if (core->is_outvoted)
 		puts("Digest:    differed from that of the majority");
-	if (finding->crashed != NULL)
+	if (finding->crashed != nullptr)
 		printf("Crashed:   at position %" PRIu64 "\n", core->crash.position);
-	if (finding->unfinished != NULL)
+	if (finding->unfinished != nullptr)
 		printf("Under way: position %" PRIu64 "\n", finding->unfinished_note.position);
 	if (suspect_is_logged(core, &core->recorded))
 		printf("Skip:      recorded for position %" PRIu64 "\n", core->recorded.position);
@@ -242,7 +241,7 @@ path_is_store(const char *path)
 {
 	struct stat status;
 
-	return strchr(path, '/') != NULL && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+	return strchr(path, '/') != nullptr && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
 static void
@@ -259,14 +258,14 @@ crashed_run(char **paths)
 	struct stat status;
 	const struct finding *finding = findings_make(paths[0], &status);
 
-	if (finding->unfinished != NULL) {
+	if (finding->unfinished != nullptr) {
 		if (!options.raw && !options.json)
 			puts("This command was under way when the program exited, failed or hung. "
 			    "It need not be the cause.");
 		command_show(finding, finding->unfinished_note.position, finding->unfinished);
 		return;
 	}
-	if (finding->crashed == NULL)
+	if (finding->crashed == nullptr)
 		fail("No command has crashed the program of %s, and none is noted as under way. "
 		    "If apply() has failed, start the programs, and give their name.", paths[0]);
 	command_show(finding, finding->core.crash.position, finding->crashed);
@@ -283,18 +282,18 @@ suspect_require(const struct finding *finding, const char *text)
 
 	if (!has_state(finding) || finding->damaged)
 		fail("The directory is damaged or has no state, so it has no vote on a skip.");
-	if (finding->crashed != NULL && (*end != '\0' || position != core->crash.position))
+	if (finding->crashed != nullptr && (*end != '\0' || position != core->crash.position))
 		fail("The program has crashed at position %" PRIu64 ", not at \"%s\". Record one "
 		    "skip for each start, on a majority.", core->crash.position, text);
-	if (finding->crashed != NULL)
+	if (finding->crashed != nullptr)
 		return core->crash;
 	if (*end != '\0' || position <= core->log.base)
 		fail("The position must be a number above %" PRIu64 ", because the snapshot has "
 		    "the commands up to there.", core->log.base);
-	entry = position <= core->log.end ? log_at(&core->log, position - 1) : NULL;
-	if (finding->unfinished != NULL && position == finding->unfinished_note.position)
+	entry = position <= core->log.end ? log_at(&core->log, position - 1) : nullptr;
+	if (finding->unfinished != nullptr && position == finding->unfinished_note.position)
 		entry = finding->unfinished;
-	if (entry == NULL || entry->head.len == WIRE_BARRIER)
+	if (entry == nullptr || entry->head.len == WIRE_BARRIER)
 		fail("The directory has no command at position %" PRIu64 ". It has not arrived, "
 		    "or is skipped already.", position);
 	puts("No crash in this directory accuses the command, so check that it is the right one.");

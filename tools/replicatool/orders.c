@@ -19,20 +19,20 @@
 const struct member *
 group_require(struct group *group)
 {
-	const struct member *named = NULL;
+	const struct member *named = nullptr;
 
 	channel_require(channel_survey(group));
 	if (group->count == 0)
 		fail("No replica of \"%s\" runs on a node that this one reaches.", group->name);
-	if (group_best(group) == NULL)
+	if (group_best(group) == nullptr)
 		fail("No replica of \"%s\" answers. %s", group->name, group->member[0].reason);
 	if (options.nodeid == 0)
 		return group_best(group);
 	MEMBERS_FOREACH(member, group)
 		if (member->nodeid == options.nodeid && member->id != 0
-		    && (named == NULL || member->says[REPORT_HOLDS] > named->says[REPORT_HOLDS]))
+		    && (named == nullptr || member->says[REPORT_HOLDS] > named->says[REPORT_HOLDS]))
 			named = member;
-	if (named == NULL)
+	if (named == nullptr)
 		fail("No replica of \"%s\" answers on node %" PRIu32 ".", group->name,
 		    options.nodeid);
 	return named;
@@ -41,7 +41,7 @@ group_require(struct group *group)
 void
 refusal_obey(const char *refusal)
 {
-	if (refusal != NULL)
+	if (refusal != nullptr)
 		fail("%s", refusal);
 }
 
@@ -104,10 +104,10 @@ right_require(const struct group *group)
 void
 order_log(const struct group *group, const char *format, ...)
 {
-	struct passwd entry, *user = NULL;
+	struct passwd entry, *user = nullptr;
 	char strings[4096];
 	const bool has_name = getpwuid_r(geteuid(), &entry, strings, sizeof strings, &user) == 0
-	    && user != NULL;
+	    && user != nullptr;
 	const cmap_handle_t cmap = cmap_connect();
 	char text[CMAP_NOTE_BYTES / 2];
 	const int len = snprintf(text, sizeof text, "The user %.32s orders ",
@@ -187,7 +187,7 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 	while ((error = channel_survey(group)) != CS_OK || !is_done(group, asked)) {
 		if (error == CS_ERR_ACCESS || clock_now_ns() >= limit_ns) {
 			channel_require(error);
-			group_fail(group, asked != NULL ? order_fate
+			group_fail(group, asked != nullptr ? order_fate
 			    : group->count == 0 ? "The time is over, and no such replica runs."
 			    : !options.any && group_lags(group) ? "The time is over, and a replica "
 			    "lags behind a majority."
@@ -200,11 +200,10 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 }
 
 static bool
-group_is_ready(const struct group *group, const struct member *unused)
+group_is_ready(const struct group *group, const struct member *)
 {
 	size_t count = 0;
 
-	(void) unused;
 	if (options.any)
 		return group_ready_count(group) > 0;
 	MEMBERS_FOREACH(member, group) {
@@ -222,22 +221,20 @@ group_is_ready(const struct group *group, const struct member *unused)
 }
 
 void
-wait_run(struct group *group, const char *unused)
+wait_run(struct group *group, const char *)
 {
-	(void) unused;
-	group_await(group, group_is_ready, NULL);
+	group_await(group, group_is_ready, nullptr);
 }
 
 /* A running replica would not record its name again.  The read waits for the daemon's disk. */
 void
-forget_run(struct group *group, const char *unused)
+forget_run(struct group *group, const char *)
 {
 	char key[CMAP_WIRE_KEY_MAX + 1];
 	uint8_t begun = CMAP_BEGUN_NO;
 	cmap_handle_t cmap;
 	cs_error_t error;
 
-	(void) unused;
 	channel_require(channel_survey(group));
 	MEMBERS_FOREACH(member, group)
 		if (member->nodeid == local_nodeid)
@@ -266,24 +263,23 @@ restart_has_ended(const struct group *group, const struct member *asked)
 {
 	MEMBERS_FOREACH(member, group)
 		if (member->id == asked->id && asked->says[REPORT_RIVALLED] != 0
-		    && member->says[REPORT_SETTLED] != 0 && majority_refusal(group) != NULL)
+		    && member->says[REPORT_SETTLED] != 0 && majority_refusal(group) != nullptr)
 			return true;
 	return group_ready_count(group) > 0;
 }
 
 void
-restart_run(struct group *group, const char *unused)
+restart_run(struct group *group, const char *)
 {
 	const struct member survivor = *group_require(group);
 	struct operator_head head = { .type = OPERATOR_RESTART, .position = options.nodeid != 0 };
 	const bool has_state = group_highest(group, REPORT_ORIGIN) != 0;
 
-	(void) unused;
 	right_require(group);
 	refusal_obey(restart_refusal(group, &survivor, options.nodeid != 0, options.force));
 	order_log(group, "a restart%s. Node %" PRIu32 " is at position %" PRIu64 ".",
 	    options.force ? " with --force" : "", survivor.nodeid, survivor.says[REPORT_LOGGED]);
-	order_require(&survivor, channel_ask(&survivor, &head, &(struct iovec) { 0 }));
+	order_require(&survivor, channel_ask(&survivor, &head, &(struct iovec) {}));
 	group_await(group, restart_has_ended, &survivor);
 	if (group_ready_count(group) == 0)
 		group_fail(group, "The history is chosen, but its replicas are no majority and do "
@@ -303,9 +299,9 @@ static const struct member *
 failure_require(struct group *group)
 {
 	channel_require(channel_survey(group));
-	if (group->count > 0 && failure_find(group) == NULL)
+	if (group->count > 0 && failure_find(group) == nullptr)
 		(void) group_require(group);
-	if (failure_find(group) == NULL)
+	if (failure_find(group) == nullptr)
 		fail("No running replica of \"%s\" has a failed command. If the program crashes, "
 		    "give the path of its directory in place of the name.", group->name);
 	return failure_find(group);
@@ -343,16 +339,15 @@ failure_show(uint64_t position, const uint32_t *nodes, size_t count, struct iove
 }
 
 void
-failed_run(struct group *group, const char *unused)
+failed_run(struct group *group, const char *)
 {
 	const struct member *first = failure_require(group);
 	const uint64_t position = first->says[REPORT_FAILED];
 	struct operator_head head = { .type = OPERATOR_FAILED, .position = position };
-	struct iovec data = { 0 };
+	struct iovec data = {};
 	uint32_t nodes[MEMBERS_MAX];
 	size_t count = 0;
 
-	(void) unused;
 	order_require(first, channel_ask(first, &head, &data));
 	MEMBERS_FOREACH(member, group)
 		if (member->says[REPORT_FAILED] == position)
@@ -367,7 +362,7 @@ group_has_skipped(const struct group *group, const struct member *asked)
 		if (member->says[REPORT_FAILED] == asked->says[REPORT_FAILED]
 		    && !member_has_ended(member))
 			return false;
-	return group_best(group) != NULL;
+	return group_best(group) != nullptr;
 }
 
 void
@@ -385,7 +380,7 @@ skip_run(struct group *group, const char *position_text)
 	refusal_obey(skip_refusal(group, &first, options.force));
 	order_log(group, "a skip%s, which drops the command at position %" PRIu64 ".",
 	    options.force ? " with --force" : "", position);
-	order_require(&first, channel_ask(&first, &head, &(struct iovec) { 0 }));
+	order_require(&first, channel_ask(&first, &head, &(struct iovec) {}));
 	group_await(group, group_has_skipped, &first);
 	printf("The command at position %" PRIu64 " is skipped.\n", position);
 	if (group_highest(group, REPORT_FAILED) != 0)

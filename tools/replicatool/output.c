@@ -39,7 +39,7 @@ output_begin(const char *path, unsigned int mode)
 
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 		fail("%s is not a regular file.", path);
-	if (realpath(path, target) == NULL)
+	if (realpath(path, target) == nullptr)
 		(void) snprintf(target, sizeof target, "%s", path);
 	(void) snprintf(draft, sizeof draft, "%s.XXXXXX", target);
 	fd = mkstemp(draft);

@@ -37,7 +37,7 @@ majority_refusal(const struct group *group)
 	const uint64_t needed = group_highest(group, REPORT_CONFIGURED) / 2 + 1;
 
 	if (running_count(group) >= needed)
-		return NULL;
+		return nullptr;
 	return refusal("This needs %" PRIu64 " running replicas, and there are %" PRIu64
 	    ". Start the program on more nodes first; it may be empty there.", needed,
 	    running_count(group));
@@ -48,7 +48,7 @@ static const char *
 choice_refusal(const struct group *group, const struct member *named)
 {
 	if (named->says[REPORT_ORIGIN] == 0)
-		return NULL;
+		return nullptr;
 	MEMBERS_FOREACH(member, group) {
 		const uint64_t origin = member->says[REPORT_ORIGIN];
 		const bool differs = origin != 0 && origin != named->says[REPORT_ORIGIN];
@@ -57,7 +57,7 @@ choice_refusal(const struct group *group, const struct member *named)
 			return refusal("The replicas on node %" PRIu32 " have different histories. "
 			    "Stop those with the unwanted one.", named->nodeid);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* A restart continues with the longest log of the history of `survivor`, or else begins empty. */
@@ -88,7 +88,7 @@ holder_refusal(const struct group *group, const struct member *survivor)
 			return refusal("The replica on node %" PRIu32 " has left with a later "
 			    "state, which a restart would not use. Save it with backup --node, and "
 			    "restore that. Use --force to lose its commands.", member->nodeid);
-	return NULL;
+	return nullptr;
 }
 
 const char *
@@ -99,32 +99,32 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 
 	if (group_ready_count(group) > 0)
 		return "The replicas have a majority, so they need no restart.";
-	if (majority_refusal(group) != NULL)
+	if (majority_refusal(group) != nullptr)
 		return majority_refusal(group);
 	if (group_highest(group, REPORT_RIVALLED) != 0 && !names_history)
 		return "The replicas have rival histories. Look at the status, and name a node "
 		    "that has the right one with --node. The others then stop, and keep theirs.";
-	if (chosen && choice_refusal(group, survivor) != NULL)
+	if (chosen && choice_refusal(group, survivor) != nullptr)
 		return choice_refusal(group, survivor);
 	MEMBERS_FOREACH(member, group)
 		if (chosen && member->id == 0)
 			return refusal("The replica on node %" PRIu32 " does not answer, which "
 			    "--node needs. Try again, or stop its program.", member->nodeid);
 	if (force)
-		return NULL;
-	if (holder_refusal(group, newest) != NULL)
+		return nullptr;
+	if (holder_refusal(group, newest) != nullptr)
 		return holder_refusal(group, newest);
 	if (newest->says[REPORT_ORIGIN] == 0)
 		return "No replica that answers has a state. Check that their volumes are mounted. "
 		    "If the state is lost, restore a backup, or use --force to begin with the "
 		    "initial state of the program.";
-	return NULL;
+	return nullptr;
 }
 
 const char *
 restore_refusal(const struct group *group, const struct backup *backup, bool force)
 {
-	if (majority_refusal(group) != NULL)
+	if (majority_refusal(group) != nullptr)
 		return majority_refusal(group);
 	MEMBERS_FOREACH(member, group) {
 		if (member->id == 0)
@@ -141,14 +141,14 @@ restore_refusal(const struct group *group, const struct backup *backup, bool for
 		return refusal("The replicas have a state at position %" PRIu64
 		    ", which would be lost. Use --force to replace it.",
 		    group_highest(group, REPORT_LOGGED));
-	return NULL;
+	return nullptr;
 }
 
 /* While the replica with the backup runs, only that one knows whether the order is still open. */
 enum restored
 restore_outcome(const struct group *group, const struct member *taker)
 {
-	const struct member *now = NULL;
+	const struct member *now = nullptr;
 	bool goes_on = false;
 
 	MEMBERS_FOREACH(member, group) {
@@ -160,10 +160,10 @@ restore_outcome(const struct group *group, const struct member *taker)
 		if (member->id == taker->id && !member_has_ended(member))
 			now = member;
 	}
-	if (now != NULL && now->says[REPORT_NO_BACKUP] != 0)
+	if (now != nullptr && now->says[REPORT_NO_BACKUP] != 0)
 		return RESTORED_NOTHING;
 	MEMBERS_FOREACH(member, group) {
-		if (now != NULL && member != now)
+		if (now != nullptr && member != now)
 			continue;
 		if (member->says[REPORT_ORIGIN] == taker->says[REPORT_ORIGIN])
 			goes_on |= member->says[REPORT_SETTLED] != 0;
@@ -172,18 +172,20 @@ restore_outcome(const struct group *group, const struct member *taker)
 	}
 	if (goes_on)
 		return RESTORED_NOTHING;
-	return now == NULL && (majority_refusal(group) != NULL || taker->says[REPORT_SETTLED] == 0)
+	return now == nullptr
+	    && (majority_refusal(group) != nullptr || taker->says[REPORT_SETTLED] == 0)
 	    ? RESTORED_UNKNOWN : RESTORED_NOT_YET;
 }
 
 const struct member *
 failure_find(const struct group *group)
 {
-	const struct member *first = NULL;
+	const struct member *first = nullptr;
 
 	MEMBERS_FOREACH(member, group)
 		if (member->says[REPORT_FAILED] != 0 && !member_has_ended(member)
-		    && (first == NULL || member->says[REPORT_FAILED] < first->says[REPORT_FAILED]))
+		    && (first == nullptr
+		    || member->says[REPORT_FAILED] < first->says[REPORT_FAILED]))
 			first = member;
 	return first;
 }
@@ -220,7 +222,7 @@ skip_refusal(const struct group *group, const struct member *first, bool force)
 	if (count < group_highest(group, REPORT_COUNT) && !force)
 		return "A replica that is absent may have applied and acknowledged this command. "
 		    "Start all replicas first. With --force the command is dropped.";
-	return NULL;
+	return nullptr;
 }
 
 /* A snapshot() that hangs on one node is likely to hang on the next one. */
@@ -231,7 +233,7 @@ backup_refusal(const struct group *group, const struct member *donor, bool chose
 		return chosen ? "That replica has no state."
 		    : refusal("No replica of \"%s\" has a state.", group->name);
 	if (force)
-		return NULL;
+		return nullptr;
 	if (chosen)
 		return choice_refusal(group, donor);
 	if (!member_is_ready(donor))
@@ -240,7 +242,7 @@ backup_refusal(const struct group *group, const struct member *donor, bool chose
 	if (group_ready_count(group) == 1 && group_highest(group, REPORT_SNAPSHOT_HANGS) != 0)
 		return refusal("The callback snapshot hangs in another replica, and node %" PRIu32
 		    " has the last one that works. Use --force to risk that one.", donor->nodeid);
-	return NULL;
+	return nullptr;
 }
 
 /* Each acknowledged command is in the logs of a majority, so the longest one has them all.  A

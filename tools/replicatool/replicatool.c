@@ -24,30 +24,30 @@ static const struct command {
 } commands[] = {
 	{ "status", "[NAME] [--json | --metrics[=FILE]]",
 	    "Show the replicas, their leader and positions, and why they wait.", 0, 1, "jm",
-	    status_run, NULL },
+	    status_run, nullptr },
 	{ "wait", "NAME [--all | --any | --count N]",
 	    "Wait until the replica of this node is READY, or all replicas, or any.", 1, 1, "ayc",
-	    wait_run, NULL },
+	    wait_run, nullptr },
 	{ "backup", "NAME FILE [--force] [--node ID]",
-	    "Save the state in a file; - is standard output.", 2, 2, "fn", backup_run, NULL },
+	    "Save the state in a file; - is standard output.", 2, 2, "fn", backup_run, nullptr },
 	{ "restore", "NAME FILE [--force]",
 	    "Replace the state of running replicas by a backup; - is standard input.", 2, 2, "f",
-	    restore_run, NULL },
+	    restore_run, nullptr },
 	{ "restart", "NAME [--force] [--node ID]",
 	    "Go on from the newest survivor.  All absent replicas must have ended.", 1, 1, "fn",
-	    restart_run, NULL },
+	    restart_run, nullptr },
 	{ "failed", "NAME|DIRECTORY [--json | --raw]",
 	    "Show the command that has failed in apply(), or has crashed the program.", 1, 1, "jr",
 	    failed_run, crashed_run },
 	{ "skip", "NAME|DIRECTORY POSITION [--force]", "Go on without that command.", 2, 2, "f",
 	    skip_run, record_run },
 	{ "forget", "NAME", "Remove this node's record that the replicas have had a state.", 1, 1,
-	    "", forget_run, NULL },
+	    "", forget_run, nullptr },
 	{ "inspect", "DIRECTORY", "Check the directory of a replica, and show what it has.", 1, 1,
-	    "", NULL, inspect_run },
+	    "", nullptr, inspect_run },
 	{ "salvage", "DIRECTORY NEW", "Save what is sound in a damaged directory as a new one.", 2,
-	    2, "", NULL, salvage_run },
-	{ 0 }
+	    2, "", nullptr, salvage_run },
+	{}
 };
 
 void
@@ -64,11 +64,11 @@ fail(const char *format, ...)
 	exit(EXIT_FAILURE);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 usage(FILE *to, int status)
 {
 	fputs("usage: " PROGRAM " [COMMAND] [--timeout SECONDS]\n", to);
-	for (const struct command *command = commands; command->name != NULL; command++)
+	for (const struct command *command = commands; command->name != nullptr; command++)
 		fprintf(to, "  %s %s\n      %s\n", command->name, command->usage, command->help);
 	fputs("The default command is status, and the default timeout is 60 seconds.\n"
 	    "COROSYNC_INSTANCE in the environment names the daemon's instance.\n", to);
@@ -105,16 +105,19 @@ static int
 options_parse(int argc, char **argv)
 {
 	static const struct option longs[] = {
-		{ "all", no_argument, NULL, 'a' }, { "any", no_argument, NULL, 'y' },
-		{ "force", no_argument, NULL, 'f' }, { "help", no_argument, NULL, 'h' },
-		{ "json", no_argument, NULL, 'j' }, { "metrics", optional_argument, NULL, 'm' },
-		{ "raw", no_argument, NULL, 'r' }, { "timeout", required_argument, NULL, 't' },
-		{ "node", required_argument, NULL, 'n' }, { "count", required_argument, NULL, 'c' },
-		{ 0 }
+		{ "all", no_argument, nullptr, 'a' }, { "any", no_argument, nullptr, 'y' },
+		{ "force", no_argument, nullptr, 'f' }, { "help", no_argument, nullptr, 'h' },
+		{ "json", no_argument, nullptr, 'j' },
+		{ "metrics", optional_argument, nullptr, 'm' },
+		{ "raw", no_argument, nullptr, 'r' },
+		{ "timeout", required_argument, nullptr, 't' },
+		{ "node", required_argument, nullptr, 'n' },
+		{ "count", required_argument, nullptr, 'c' },
+		{}
 	};
 	int option, given = 0;
 
-	while ((option = getopt_long(argc, argv, "ht:", longs, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "ht:", longs, nullptr)) != -1) {
 		if (option == 'h')
 			usage(stdout, EXIT_SUCCESS);
 		if (option == '?')
@@ -149,7 +152,7 @@ group_run(const struct command *command, int count, char **arguments)
 	if (!library_check(PROGRAM, "libcpg.so.4"))
 		exit(EXIT_FAILURE);
 	(void) snprintf(group.name, sizeof group.name, "%s", count > 0 ? arguments[0] : "");
-	command->run(&group, count > 1 ? arguments[1] : NULL);
+	command->run(&group, count > 1 ? arguments[1] : nullptr);
 }
 
 int
@@ -160,19 +163,20 @@ main(int argc, char **argv)
 	const struct command *command = commands;
 	const int count = argc - optind;
 
-	while (command->name != NULL && strcmp(command->name, word) != 0)
+	while (command->name != nullptr && strcmp(command->name, word) != 0)
 		command++;
-	if (command->name == NULL) {
+	if (command->name == nullptr) {
 		fprintf(stderr, PROGRAM ": There is no command \"%s\".\n", word);
 		usage(stderr, EXIT_USAGE);
 	}
 	if (count < command->arguments_min || count > command->arguments_max
-	    || strchr(command->options, given) == NULL
-	    || (options.nodeid != 0 && strchr(command->options, 'n') == NULL)) {
+	    || strchr(command->options, given) == nullptr
+	    || (options.nodeid != 0 && strchr(command->options, 'n') == nullptr)) {
 		fprintf(stderr, "usage: " PROGRAM " %s %s\n", command->name, command->usage);
 		return EXIT_USAGE;
 	}
-	if (command->run_offline == NULL || (command->run != NULL && !path_is_store(argv[optind])))
+	if (command->run_offline == nullptr
+	    || (command->run != nullptr && !path_is_store(argv[optind])))
 		group_run(command, count, argv + optind);
 	else
 		command->run_offline(argv + optind);

@@ -52,7 +52,7 @@ extern struct options {
 	uint32_t nodeid;		/* 0: none is named */
 	uint32_t count;			/* at least so many replicas must be READY */
 } options;
-void fail(const char *format, ...) __attribute__((noreturn, format(printf, 1, 2)));
+[[noreturn]] void fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* channel.c */
 extern uint32_t local_nodeid;
@@ -118,7 +118,7 @@ void right_require(const struct group *group);
 /* Tells the log of the daemon, which adds the user. */
 void order_log(const struct group *group, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-_Noreturn void group_fail(const struct group *group, const char *why);
+[[noreturn]] void group_fail(const struct group *group, const char *why);
 /* Fails if the test is not passed in time.  `asked` is NULL, or the replica that has got an order,
  * as it was before. */
 typedef bool group_test(const struct group *group, const struct member *asked);

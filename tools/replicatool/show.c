@@ -113,7 +113,7 @@ static struct summary
 summary_make(const struct group *group)
 {
 	const struct member *best = group_best(group);
-	const uint64_t *says = (best != NULL ? best : group->member)->says;
+	const uint64_t *says = (best != nullptr ? best : group->member)->says;
 	struct summary summary = { .origin = says[REPORT_ORIGIN], .value = {
 		[EXPECTED] = says[REPORT_COUNT], [PRESENT] = group->count,
 		[READY] = group_ready_count(group), [LEADER] = says[REPORT_LEADER],
@@ -206,7 +206,7 @@ group_show(const struct group *group)
 	const uint64_t *value = summary.value;
 
 	text_show(group->name);
-	if (group_best(group) == NULL)
+	if (group_best(group) == nullptr)
 		fputs(": no replica answers", stdout);
 	else
 		printf(": %" PRIu64 " of %" PRIu64 " ready", value[READY], value[EXPECTED]);
@@ -236,7 +236,7 @@ fields_add(json_object *object, const struct field *fields, const uint64_t *valu
 	for (size_t i = 0; i < count; i++)
 		if (fields[i].is_flag)
 			json_add_bool(object, fields[i].name, values[i] != 0);
-		else if (fields[i].name != NULL)
+		else if (fields[i].name != nullptr)
 			json_add_uint(object, fields[i].name, values[i]);
 }
 
@@ -335,7 +335,7 @@ groups_metrics(const struct group *groups, size_t count)
 {
 	static const struct field state = { "state", true, "1 for the state of the replica." };
 
-	if (options.metrics_path != NULL)
+	if (options.metrics_path != nullptr)
 		output_begin(options.metrics_path, 0644);
 	for (size_t what = 0; what < GROUP_FIELDS; what++) {
 		metric_head("replicas", &group_fields[what]);
@@ -347,13 +347,13 @@ groups_metrics(const struct group *groups, size_t count)
 	for (enum report what = 0; what < REPORT_WORDS; what++) {
 		const struct field *field = what == REPORT_STATE ? &state : &member_fields[what];
 
-		if (field->name == NULL)
+		if (field->name == nullptr)
 			continue;
 		metric_head("replica", field);
 		for (size_t i = 0; i < count; i++)
 			members_metric(&groups[i], field, what);
 	}
-	if (options.metrics_path != NULL)
+	if (options.metrics_path != nullptr)
 		output_end();
 }
 
@@ -370,13 +370,12 @@ groups_print(const struct group *groups, size_t count)
 
 /* A group that was asked for by name has metrics even without a replica, so that alerts see it. */
 void
-status_run(struct group *group, const char *unused)
+status_run(struct group *group, const char *)
 {
 	const bool is_named = group->name[0] != '\0';
 	size_t listed_count = 1, count = 0;
 	struct group *groups = is_named ? group : channel_groups(&listed_count);
 
-	(void) unused;
 	for (size_t i = 0; i < listed_count; i++) {
 		channel_require(channel_survey(&groups[i]));
 		if (groups[i].count > 0 || (is_named && options.metrics))

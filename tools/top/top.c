@@ -86,10 +86,8 @@ option_take(int option, struct options *options)
 }
 
 static void
-line_print(void *host, enum style style, const char *text)
+line_print(void *, enum style, const char *text)
 {
-	(void) host;
-	(void) style;
 	(void) puts(text);
 }
 
@@ -106,7 +104,7 @@ metrics_put(const struct options *options, const struct view *view)
 {
 	int r = 0;
 
-	if (options->file != NULL)
+	if (options->file != nullptr)
 		r = metrics_file(options->file, view);
 	else
 		metrics_write(stdout, view);
@@ -123,12 +121,12 @@ output_write(const struct options *options, const struct view *view)
 
 	if (options->output == OUTPUT_METRICS)
 		return metrics_put(options, view);
-	if (view == NULL)
+	if (view == nullptr)
 		return -ENODATA;
 	if (options->output == OUTPUT_JSON)
 		view_json_print(view);
 	else
-		page_write(&page, view, NULL);
+		page_write(&page, view, nullptr);
 	return 0;
 }
 
@@ -164,7 +162,7 @@ run(const struct options *options)
 	do {
 		status = once(options, &source, &last);
 	} while (options->output == OUTPUT_METRICS && options->interval_ms != 0
-	    && ferror(stdout) == 0 && poll(NULL, 0, (int) options->interval_ms) == 0);
+	    && ferror(stdout) == 0 && poll(nullptr, 0, (int) options->interval_ms) == 0);
 	source_close(&source);
 	return status;
 }
@@ -173,19 +171,19 @@ int
 main(int argc, char **argv)
 {
 	static const struct option longs[] = {
-		{ "interval", required_argument, NULL, 'i' },
-		{ "once", no_argument, NULL, '1' },
-		{ "json", no_argument, NULL, 'j' },
-		{ "metrics", optional_argument, NULL, 'm' },
-		{ "help", no_argument, NULL, 'h' },
-		{ "version", no_argument, NULL, 'V' },
-		{ NULL, 0, NULL, 0 },
+		{ "interval", required_argument, nullptr, 'i' },
+		{ "once", no_argument, nullptr, '1' },
+		{ "json", no_argument, nullptr, 'j' },
+		{ "metrics", optional_argument, nullptr, 'm' },
+		{ "help", no_argument, nullptr, 'h' },
+		{ "version", no_argument, nullptr, 'V' },
+		{ nullptr, 0, nullptr, 0 },
 	};
 	struct options options = { .output = OUTPUT_SCREEN };
 	int option;
 
 	(void) setlocale(LC_CTYPE, "");
-	while ((option = getopt_long(argc, argv, "i:1jm::hV", longs, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "i:1jm::hV", longs, nullptr)) != -1) {
 		if (option == 'h') {
 			usage(stdout);
 			return EXIT_SUCCESS;
@@ -198,7 +196,7 @@ main(int argc, char **argv)
 			return EXIT_FAILURE;
 	}
 	/* "--metrics FILE" is what people type. */
-	if (options.output == OUTPUT_METRICS && options.file == NULL && optind < argc)
+	if (options.output == OUTPUT_METRICS && options.file == nullptr && optind < argc)
 		options.file = argv[optind++];
 	if (optind < argc) {
 		(void) fprintf(stderr, PROGRAM ": does not know what to do with \"%s\"\n",

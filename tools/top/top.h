@@ -15,7 +15,6 @@
  */
 #ifndef TOOLS_TOP_H
 #define TOOLS_TOP_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -40,22 +40,22 @@ label(FILE *to, const char *name, const void *text, size_t len)
 static void
 counts(FILE *to, const struct view *view)
 {
-	const struct count_info *named = NULL;
+	const struct count_info *named = nullptr;
 	const char *told = "";
 
 	for (enum count i = 0; i < COUNT_COUNT; i++) {
 		const struct count_info *info = &count_info[i];
 
-		if (info->help != NULL)
+		if (info->help != nullptr)
 			named = info;
-		if (!view->known[i] || named == NULL)
+		if (!view->known[i] || named == nullptr)
 			continue;
 		if (strcmp(told, info->metric) != 0)
 			head(to, info->metric, i < COUNT_ROTATION ? "counter" : "gauge",
 			    named->help);
 		told = info->metric;
 		(void) fprintf(to, "corosync_%s", info->metric);
-		if (info->label != NULL)
+		if (info->label != nullptr)
 			(void) fprintf(to, "{%s}", info->label);
 		if (info->per_second > 0)
 			(void) fprintf(to, " %.6f\n", (double) view->count[i] / info->per_second);
@@ -248,7 +248,7 @@ clients(FILE *to, const struct view *view)
 		"Bytes of events that wait because programs do not read them.",
 		"Connections whose messages the daemon does not accept now." };
 	struct client *sum = calloc(view->client_count + 1, sizeof *sum);
-	size_t count = sum == NULL || view->client_count == 0 ? 0 : programs_sum(view, sum);
+	size_t count = sum == nullptr || view->client_count == 0 ? 0 : programs_sum(view, sum);
 	char text[NAME_BYTES];
 
 	for (size_t i = 0; i < sizeof name / sizeof name[0]; i++) {
@@ -274,8 +274,8 @@ void
 metrics_write(FILE *to, const struct view *view)
 {
 	head(to, "up", "gauge", "1: the daemon answers.");
-	(void) fprintf(to, "corosync_up %d\n", view != NULL);
-	if (view == NULL)
+	(void) fprintf(to, "corosync_up %d\n", view != nullptr);
+	if (view == nullptr)
 		return;
 	head(to, "cluster_info", "gauge", "Always 1; the labels name the cluster and this node.");
 	(void) fprintf(to, "corosync_cluster_info{");
@@ -312,11 +312,11 @@ metrics_file(const char *path, const struct view *view)
 	if (asprintf(&name, "%s.XXXXXX", path) < 0)
 		return -ENOMEM;
 	fd = mkstemp(name);
-	to = fd < 0 ? NULL : fdopen(fd, "w");
-	if (to != NULL)
+	to = fd < 0 ? nullptr : fdopen(fd, "w");
+	if (to != nullptr)
 		metrics_write(to, view);
-	error = to == NULL || fflush(to) != 0 || ferror(to) || fchmod(fd, 0644) != 0 ? errno : 0;
-	if (fd >= 0 && (to != NULL ? fclose(to) : close(fd)) != 0 && error == 0)
+	error = to == nullptr || fflush(to) != 0 || ferror(to) || fchmod(fd, 0644) != 0 ? errno : 0;
+	if (fd >= 0 && (to != nullptr ? fclose(to) : close(fd)) != 0 && error == 0)
 		error = errno;
 	if (error == 0 && rename(name, path) != 0)
 		error = errno;

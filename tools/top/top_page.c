@@ -87,12 +87,12 @@ short_number(uint64_t number, const char *end, char text[16])
 static void
 amount(uint64_t now, const uint64_t *before, uint64_t time_ns, char text[16])
 {
-	uint64_t more = before == NULL ? now : now < *before ? now : now - *before;
+	uint64_t more = before == nullptr ? now : now < *before ? now : now - *before;
 	double seconds = (double) time_ns / 1e9;
 
-	if (before != NULL && seconds > 0)
+	if (before != nullptr && seconds > 0)
 		more = (uint64_t) ((double) more / seconds + 0.5);
-	short_number(more, before != NULL ? "/s" : "", text);
+	short_number(more, before != nullptr ? "/s" : "", text);
 }
 
 static void
@@ -120,7 +120,7 @@ static uint64_t
 grown(const struct span *span, enum count count)
 {
 	uint64_t now = span->now->count[count];
-	uint64_t before = span->before == NULL ? 0 : span->before->count[count];
+	uint64_t before = span->before == nullptr ? 0 : span->before->count[count];
 
 	return now < before ? now : now - before;
 }
@@ -132,8 +132,8 @@ add_count(struct row *row, const struct span *span, enum count count, const char
 
 	if (!span->now->known[count])
 		return;
-	amount(span->now->count[count], span->before == NULL ? NULL : &span->before->count[count],
-	    span->time_ns, text);
+	amount(span->now->count[count],
+	    span->before == nullptr ? nullptr : &span->before->count[count], span->time_ns, text);
 	row_add(row, "%s%s %s", row->columns > 10 ? ", " : "", text, what);
 }
 
@@ -146,7 +146,7 @@ title(const struct page *page, const struct view *view)
 
 	text_plain(view->cluster, strlen(view->cluster), name, sizeof name);
 	row_add(&row, "Cluster   %s, seen by node %" PRIu32, name, view->own_id);
-	if (own != NULL && own->name[0] != '\0') {
+	if (own != nullptr && own->name[0] != '\0') {
 		text_plain(own->name, strlen(own->name), name, sizeof name);
 		row_add(&row, " (%s)", name);
 	}
@@ -201,7 +201,7 @@ static void
 latency(const struct page *page, const struct span *span)
 {
 	const struct view *now = span->now, *before = span->before;
-	bool since = before != NULL && now->latency_samples >= before->latency_samples;
+	bool since = before != nullptr && now->latency_samples >= before->latency_samples;
 	uint64_t samples = now->latency_longer - (since ? before->latency_longer : 0);
 	uint64_t sum_us = now->latency_sum_us - (since ? before->latency_sum_us : 0);
 	uint64_t bucket[LATENCY_BUCKETS], time_us;
@@ -466,10 +466,10 @@ groups(const struct page *page, const struct span *span, size_t shown)
 static const struct client *
 client_before(const struct view *before, const struct client *client)
 {
-	const struct client *found = before == NULL || before->client_count == 0 ? NULL
+	const struct client *found = before == nullptr || before->client_count == 0 ? nullptr
 	    : bsearch(client, before->client, before->client_count, sizeof *client, client_order);
 
-	return found != NULL && found->pid == client->pid ? found : NULL;
+	return found != nullptr && found->pid == client->pid ? found : nullptr;
 }
 
 struct ranked {
@@ -497,17 +497,17 @@ clients_rank(const struct span *span)
 	const struct view *view = span->now;
 	struct ranked *ranked = calloc(view->client_count + 1, sizeof *ranked);
 
-	for (size_t i = 0; ranked != NULL && i < view->client_count; i++) {
+	for (size_t i = 0; ranked != nullptr && i < view->client_count; i++) {
 		const struct client *client = &view->client[i];
 		const struct client *before = client_before(span->before, client);
 
 		ranked[i] = (struct ranked) { client, client->requests, client->events };
-		if (before != NULL && before->requests <= client->requests)
+		if (before != nullptr && before->requests <= client->requests)
 			ranked[i].requests -= before->requests;
-		if (before != NULL && before->events <= client->events)
+		if (before != nullptr && before->events <= client->events)
 			ranked[i].events -= before->events;
 	}
-	if (ranked != NULL)
+	if (ranked != nullptr)
 		qsort(ranked, view->client_count, sizeof *ranked, client_rank);
 	return ranked;
 }
@@ -516,7 +516,7 @@ static void
 clients(const struct page *page, const struct span *span, size_t shown)
 {
 	struct ranked *ranked = clients_rank(span);
-	const uint64_t zero = 0, *before = span->before == NULL ? NULL : &zero;
+	const uint64_t zero = 0, *before = span->before == nullptr ? nullptr : &zero;
 	struct row row = { .len = 0 };
 	char text[256], number[16];
 
@@ -524,7 +524,7 @@ clients(const struct page *page, const struct span *span, size_t shown)
 	row_cell(&row, "CLIENT", 16);
 	row_add(&row, "SERVICE     REQUESTS    EVENTS  UNREAD BYTES");
 	row_end(page, &row, STYLE_HEAD);
-	for (size_t i = 0; ranked != NULL && i < shown; i++) {
+	for (size_t i = 0; ranked != nullptr && i < shown; i++) {
 		const struct client *client = ranked[i].client;
 
 		row_add(&row, "%10" PRIu32 " ", client->pid);
@@ -560,7 +560,7 @@ page_write(const struct page *page, const struct view *view, const struct view *
 		{ links, links_shown_count(view), MAX(links_bad_count(view), 1) },
 		{ groups, group_count(view), 1 }, { clients, view->client_count, 1 } };
 	const struct span span = { view, before,
-	    before == NULL ? 0 : view->time_ns - before->time_ns };
+	    before == nullptr ? 0 : view->time_ns - before->time_ns };
 	struct row row = { .len = 0 };
 	int left = page->rows - head(page, &span), first = 0;
 

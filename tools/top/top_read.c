@@ -20,13 +20,11 @@
 /* --- connections --- */
 
 static void
-on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, uint32_t count,
-    const uint32_t *list)
+on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, uint32_t,
+    const uint32_t *)
 {
-	union { const void *context; struct source *source; } to = { .context = NULL };
+	union { const void *context; struct source *source; } to = { .context = nullptr };
 
-	(void) count;
-	(void) list;
 	(void) quorum_context_get(handle, &to.context);
 	to.source->quorate = quorate != 0;
 	to.source->ring = ring;
@@ -41,7 +39,7 @@ quorum_open(struct source *source)
 
 	if (quorum_model_initialize(&source->quorum, QUORUM_MODEL_V1,
 	    (quorum_model_data_t *) (void *) &model, &source->quorum_type,
-	    NULL) != CS_OK) {
+	    nullptr) != CS_OK) {
 		source->quorum = 0;
 		return;
 	}
@@ -61,16 +59,16 @@ source_open(struct source *source)
 	if (error == CS_OK)
 		error = cmap_initialize_map(&source->stats, CMAP_MAP_STATS);
 	if (error == CS_OK)
-		error = corosync_cfg_initialize(&source->cfg, NULL);
+		error = corosync_cfg_initialize(&source->cfg, nullptr);
 	if (error != CS_OK)
 		return error;
-	PATIENCE_RETRY(error, cpg_initialize(&source->cpg, NULL));
+	PATIENCE_RETRY(error, cpg_initialize(&source->cpg, nullptr));
 	if (error != CS_OK)
 		source->cpg = 0;	/* the engine may be unloaded */
 	quorum_open(source);
 	if (source->quorum_type == QUORUM_FREE)
 		return CS_OK;
-	if (votequorum_initialize(&source->votes, NULL) != CS_OK)
+	if (votequorum_initialize(&source->votes, nullptr) != CS_OK)
 		source->votes = 0;	/* the provider may be another one */
 	return CS_OK;
 }
@@ -97,7 +95,7 @@ number_get(cmap_handle_t map, const char *key, uint64_t *ret_number)
 	size_t len = sizeof value;
 
 	value.u64 = 0;
-	if (cmap_get(map, key, &value, &len, NULL) != CS_OK)
+	if (cmap_get(map, key, &value, &len, nullptr) != CS_OK)
 		return false;
 	*ret_number = len == 8 ? value.u64 : len == 4 ? value.u32 : len == 2 ? value.u16 : value.u8;
 	return true;
@@ -128,7 +126,7 @@ services_get(cmap_handle_t keys, struct view *view)
 	if (cmap_iter_init(keys, SERVICES, &iter) != CS_OK)
 		return;
 	while (view->service_count < sizeof view->service / sizeof view->service[0]
-	    && cmap_iter_next(keys, iter, key, NULL, NULL) == CS_OK) {
+	    && cmap_iter_next(keys, iter, key, nullptr, nullptr) == CS_OK) {
 		struct service *service = &view->service[view->service_count];
 		size_t len = strlen(key);
 
@@ -201,13 +199,13 @@ clients_get(cmap_handle_t stats, struct view *view)
 
 	if (error != CS_OK)
 		return error;
-	while ((error = cmap_iter_next(stats, iter, key, NULL, NULL)) == CS_OK) {
-		struct client client = { 0 }, *more;
+	while ((error = cmap_iter_next(stats, iter, key, nullptr, nullptr)) == CS_OK) {
+		struct client client = {}, *more;
 
 		if (!client_get(stats, key, &client) || client.pid == (uint32_t) getpid())
 			continue;
 		more = grow(view->client, view->client_count, sizeof *more);
-		if (more == NULL) {
+		if (more == nullptr) {
 			error = CS_ERR_NO_MEMORY;
 			break;
 		}
@@ -249,12 +247,13 @@ groups_get(cpg_handle_t cpg, struct view *view)
 	struct cpg_iteration_description_t entry;
 	cpg_iteration_handle_t iteration;
 
-	if (cpg == 0 || cpg_iteration_initialize(cpg, CPG_ITERATION_ALL, NULL, &iteration) != CS_OK)
+	if (cpg == 0
+	    || cpg_iteration_initialize(cpg, CPG_ITERATION_ALL, nullptr, &iteration) != CS_OK)
 		return CS_OK;
 	while (cpg_iteration_next(iteration, &entry) == CS_OK) {
 		struct group_member *more = grow(view->member, view->member_count, sizeof *more);
 
-		if (more == NULL) {
+		if (more == nullptr) {
 			(void) cpg_iteration_finalize(iteration);
 			return CS_ERR_NO_MEMORY;
 		}
@@ -320,7 +319,7 @@ links_get(const struct source *source, struct view *view)
 	for (size_t i = 0; i < count && i < VIEW_LINKS_MAX; i++) {
 		const corosync_cfg_node_t *node = view_node(view, view->link[i].nodeid);
 
-		if (node != NULL && !node->local)
+		if (node != nullptr && !node->local)
 			view->link[view->link_count++] = view->link[i];
 	}
 	return CS_OK;
@@ -345,8 +344,8 @@ view_fill(struct source *source, struct view *view)
 	(void) cmap_get_uint64(source->keys, "runtime.config.newer_version", &view->newer_version);
 	error = corosync_cfg_local_get(source->cfg, &view->own_id);
 	if (error == CS_OK)
-		error = corosync_cfg_nodes_get(source->cfg, NULL, VIEW_NODES_MAX, &view->node_count,
-		    view->node);
+		error = corosync_cfg_nodes_get(source->cfg, nullptr, VIEW_NODES_MAX,
+		    &view->node_count, view->node);
 	if (view->node_count > VIEW_NODES_MAX)
 		view->node_count = VIEW_NODES_MAX;
 	if (error == CS_OK)
@@ -370,7 +369,7 @@ cs_error_t
 view_read(struct source *source, struct view **ret_view)
 {
 	struct view *view = calloc(1, sizeof *view);
-	cs_error_t error = view == NULL ? CS_ERR_NO_MEMORY : CS_OK;
+	cs_error_t error = view == nullptr ? CS_ERR_NO_MEMORY : CS_OK;
 
 	if (error == CS_OK && source->keys == 0)
 		error = source_open(source);
@@ -387,12 +386,12 @@ view_read(struct source *source, struct view **ret_view)
 struct view *
 view_free(struct view *view)
 {
-	if (view != NULL) {
+	if (view != nullptr) {
 		free(view->member);
 		free(view->client);
 		free(view);
 	}
-	return NULL;
+	return nullptr;
 }
 
 const char *
@@ -413,5 +412,5 @@ view_node(const struct view *view, uint32_t node_id)
 		if (view->node[i].nodeid == node_id)
 			return &view->node[i];
 	}
-	return NULL;
+	return nullptr;
 }

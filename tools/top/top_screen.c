@@ -34,7 +34,7 @@ answer_take(struct view *view, cs_error_t error)
 {
 	(void) pthread_mutex_lock(&shared.lock);
 	shared.before = view_free(shared.before);
-	if (view != NULL)
+	if (view != nullptr)
 		shared.before = shared.now;
 	else
 		(void) view_free(shared.now);
@@ -46,14 +46,13 @@ answer_take(struct view *view, cs_error_t error)
 }
 
 static void *
-reader(void *argument)
+reader(void *)
 {
 	struct source source = { .keys = 0 };
 	unsigned int count = 0;
 
-	(void) argument;
 	for (;;) {
-		struct view *view = NULL;
+		struct view *view = nullptr;
 		cs_error_t error = view_read(&source, &view);
 
 		answer_take(view, error);
@@ -61,7 +60,7 @@ reader(void *argument)
 		clock_sleep((count++ == 0 && shared.interval_ms > 300 ? 300 : shared.interval_ms)
 		    * MS_NS);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* --- drawing --- */
@@ -94,10 +93,10 @@ static void
 corner_draw(void)
 {
 	char text[64];
-	time_t now = time(NULL);
+	time_t now = time(nullptr);
 	struct tm local;
 
-	if (localtime_r(&now, &local) == NULL || COLS < 60)
+	if (localtime_r(&now, &local) == nullptr || COLS < 60)
 		return;
 	(void) strftime(text, sizeof text, "  q: quit  %H:%M:%S", &local);
 	(void) mvaddstr(0, COLS - (int) strlen(text), text);
@@ -114,7 +113,7 @@ screen_draw(void)
 	(void) pthread_mutex_lock(&shared.lock);
 	silent_ms = (clock_now_ns() - shared.answered_ns) / MS_NS;
 	(void) erase();
-	if (shared.now != NULL)
+	if (shared.now != nullptr)
 		page_write(&page, shared.now, shared.before);
 	else if (shared.error != CS_OK) {
 		(void) snprintf(text, sizeof text, "Waiting for the daemon (%s): %s",
@@ -122,7 +121,7 @@ screen_draw(void)
 		(void) mvaddstr(0, 0, text);
 	} else
 		(void) mvaddstr(0, 0, "Asking the daemon");
-	if (shared.now != NULL && silent_ms > shared.interval_ms + LATE_MS) {
+	if (shared.now != nullptr && silent_ms > shared.interval_ms + LATE_MS) {
 		(void) snprintf(text, sizeof text, "The daemon has not answered for %u s: it is "
 		    "stopped or the machine is overloaded", (unsigned int) (silent_ms / 1000));
 		at = 0;
@@ -130,7 +129,7 @@ screen_draw(void)
 		(void) clrtoeol();
 		line_draw(&at, STYLE_BAD, text);
 	}
-	if (shared.now != NULL && silent_ms <= shared.interval_ms + LATE_MS)
+	if (shared.now != nullptr && silent_ms <= shared.interval_ms + LATE_MS)
 		corner_draw();
 	shared.fresh = false;
 	(void) pthread_mutex_unlock(&shared.lock);
@@ -151,9 +150,8 @@ is_due(uint64_t drawn_ns)
 static volatile sig_atomic_t ended;
 
 static void
-on_end(int signal_number)
+on_end(int)
 {
-	(void) signal_number;
 	ended = 1;
 }
 
@@ -165,7 +163,7 @@ terminal_open(void)
 		    stderr);
 		return false;
 	}
-	if (newterm(NULL, stdout, stdin) == NULL) {
+	if (newterm(nullptr, stdout, stdin) == nullptr) {
 		(void) fputs(PROGRAM ": the terminal is not known here: set TERM, or use --once\n",
 		    stderr);
 		return false;
@@ -194,12 +192,12 @@ screen_run(unsigned int interval_ms)
 
 	if (!terminal_open())
 		return EXIT_FAILURE;
-	(void) sigaction(SIGTERM, &action, NULL);
-	(void) sigaction(SIGINT, &action, NULL);
-	(void) sigaction(SIGHUP, &action, NULL);
+	(void) sigaction(SIGTERM, &action, nullptr);
+	(void) sigaction(SIGINT, &action, nullptr);
+	(void) sigaction(SIGHUP, &action, nullptr);
 	shared.interval_ms = interval_ms;
 	shared.answered_ns = clock_now_ns();
-	if (pthread_create(&thread, NULL, reader, NULL) != 0) {
+	if (pthread_create(&thread, nullptr, reader, nullptr) != 0) {
 		(void) endwin();
 		(void) fputs(PROGRAM ": there is no memory for a thread\n", stderr);
 		return EXIT_FAILURE;

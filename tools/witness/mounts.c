@@ -39,7 +39,7 @@ is_above(const char *mount_point)
 static uint64_t
 table_read(void)
 {
-	char *line = NULL, id[16], mount_point[WITNESS_PATH_BYTES + 1];
+	char *line = nullptr, id[16], mount_point[WITNESS_PATH_BYTES + 1];
 	uint64_t hash = 0;
 	size_t size = 0;
 
@@ -64,7 +64,7 @@ table_await(void)
 	if (changes == followed)
 		(void) poll(&change, 1, -1);
 	else
-		(void) poll(NULL, 0, STUCK_MS);
+		(void) poll(nullptr, 0, STUCK_MS);
 	table_hash = table_read();
 	if (table_hash != before)
 		changes++;
@@ -95,12 +95,12 @@ watch_start(const char *path)
 
 	(void) snprintf(watched, sizeof watched, "%s", path);
 	table = fopen("/proc/self/mountinfo", "re");
-	if (table == NULL)
+	if (table == nullptr)
 		return;
 	table_hash = table_read();
 	/* The thread inherits the mask, and must not take the signal during a write. */
 	writer_shield(true);
-	if (pthread_create(&thread, NULL, watch, NULL) == 0)
+	if (pthread_create(&thread, nullptr, watch, nullptr) == 0)
 		(void) pthread_detach(thread);
 	writer_shield(false);
 }
@@ -108,7 +108,7 @@ watch_start(const char *path)
 unsigned int
 mounts_request_begin(const char *path)
 {
-	if (table == NULL)
+	if (table == nullptr)
 		watch_start(path);
 	steps++;
 	return changes;

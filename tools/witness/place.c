@@ -106,7 +106,7 @@ storage_suits(const char *path, const char *existing)
 	struct statfs system;
 	uint32_t type;
 
-	if (realpath(existing, real) == NULL || statfs(real, &system) < 0)
+	if (realpath(existing, real) == nullptr || statfs(real, &system) < 0)
 		return refuse_error(path, "made", -errno);
 	type = (uint32_t) system.f_type;
 	if (witness_path_is_proxmox(real))
@@ -173,7 +173,7 @@ new_file_suits(const char *path)
 
 	storage_directory(path, directory);
 	/* This is a misspelt device, or one that this node does not see. */
-	if (realpath(directory, real) != NULL && strncmp(real, "/dev/shm", 8) != 0
+	if (realpath(directory, real) != nullptr && strncmp(real, "/dev/shm", 8) != 0
 	    && (strcmp(real, "/dev") == 0 || strncmp(real, "/dev/", 5) == 0))
 		return refuse(path, "is no device of this node");
 	return storage_suits(path, directory)
@@ -188,7 +188,7 @@ place_take(const char *path, uint64_t old_id, struct place *ret_place)
 	bool is_device;
 	int r, fd;
 
-	if (fault != NULL)
+	if (fault != nullptr)
 		return refuse(path, "%s", fault);
 	r = storage_status(path, &status);
 	/* This is an automount that has failed, and each further look would start it again. */

@@ -12,7 +12,7 @@
 #include "tools/witness/storage.h"
 #include "tools/witness/tool.h"
 
-_Static_assert(WITNESS_CHILD_BLOCKS <= STORAGE_BLOCKS, "each request fits the buffer");
+static_assert(WITNESS_CHILD_BLOCKS <= STORAGE_BLOCKS, "each request fits the buffer");
 
 /* No signal has a handler, so a pipe takes all bytes. */
 static bool
@@ -83,11 +83,11 @@ static bool
 request_serve(const struct witness_request *request, int *fd, int out_fd)
 {
 	const unsigned int changes = mounts_request_begin(request->path);
-	const uint8_t *data = NULL;
+	const uint8_t *data = nullptr;
 	const int32_t r = request_do(request, fd, out_fd, &data);
 	bool is_answered = answer(out_fd, &r, sizeof r);
 
-	if (is_answered && r == 0 && data != NULL)
+	if (is_answered && r == 0 && data != nullptr)
 		is_answered = answer(out_fd, data, (size_t) request->count * WITNESS_DATA_BYTES);
 	/* Storage that has failed must be free to be unmounted. */
 	if (r < 0)

@@ -17,7 +17,7 @@
 
 #define MOUNT_PAUSE_S	4	/* In whole seconds, so it lasts for more than 3 s. */
 
-_Alignas(WITNESS_BLOCK_BYTES) uint8_t storage_buffer[STORAGE_BLOCKS][WITNESS_BLOCK_BYTES];
+alignas(WITNESS_BLOCK_BYTES) uint8_t storage_buffer[STORAGE_BLOCKS][WITNESS_BLOCK_BYTES];
 
 static struct {				/* what was opened last */
 	struct stat status;
@@ -29,8 +29,8 @@ storage_directory(const char *path, char directory[PATH_MAX])
 {
 	const char *slash = strrchr(path, '/');
 
-	(void) snprintf(directory, PATH_MAX, "%.*s.", slash == NULL ? 0 : (int) (slash - path) + 1,
-	    path);
+	(void) snprintf(directory, PATH_MAX, "%.*s.",
+	    slash == nullptr ? 0 : (int) (slash - path) + 1, path);
 }
 
 /* Each use of an automount that is down starts a mount, and systemd gives up for good at the sixth
@@ -78,7 +78,7 @@ is_listed(DIR *directory, const char *name)
 
 	if (fstat(dirfd(directory), &status) < 0 || status.st_dev != opened.status.st_dev)
 		return false;
-	while ((entry = readdir(directory)) != NULL) {
+	while ((entry = readdir(directory)) != nullptr) {
 		if (strcmp(entry->d_name, name) == 0)
 			return entry->d_ino == opened.status.st_ino;
 	}
@@ -91,10 +91,11 @@ static bool
 ceph_is_current(const char *path)
 {
 	const int fd = directory_open(path);
-	DIR *directory = fd < 0 ? NULL : fdopendir(fd);
-	const bool is_current = directory != NULL && is_listed(directory, strrchr(path, '/') + 1);
+	DIR *directory = fd < 0 ? nullptr : fdopendir(fd);
+	const bool is_current = directory != nullptr
+	    && is_listed(directory, strrchr(path, '/') + 1);
 
-	if (directory != NULL)
+	if (directory != nullptr)
 		(void) closedir(directory);
 	else if (fd >= 0)
 		(void) close(fd);
@@ -130,9 +131,9 @@ storage_open(const char *path, int flags)
 	if (r < 0)
 		return -errno;
 	if (fstat(r, &opened.status) < 0)
-		opened.status = (struct stat) { 0 };
+		opened.status = (struct stat) {};
 	/* Both clients of CephFS have this attribute. */
-	opened.is_ceph = fgetxattr(r, "ceph.file.layout", NULL, 0) > 0;
+	opened.is_ceph = fgetxattr(r, "ceph.file.layout", nullptr, 0) > 0;
 	return r;
 }
 

@@ -28,15 +28,16 @@
 static bool
 id_parse(const char *text, uint64_t *ret_id)
 {
-	*ret_id = text == NULL ? 0 : strtoull(text, NULL, 16);
-	return text == NULL || (strlen(text) == 16 && strspn(text, "0123456789abcdefABCDEF") == 16)
+	*ret_id = text == nullptr ? 0 : strtoull(text, nullptr, 16);
+	return text == nullptr
+	    || (strlen(text) == 16 && strspn(text, "0123456789abcdefABCDEF") == 16)
 	    || refuse(text, "is no id of a witness, which has 16 hexadecimal digits");
 }
 
 static bool
 number_parse(const char *text, uint32_t least, uint32_t *ret_number)
 {
-	const unsigned long long number = strtoull(text, NULL, 10);
+	const unsigned long long number = strtoull(text, nullptr, 10);
 
 	*ret_number = (uint32_t) number;
 	return (text[0] != '\0' && text[strspn(text, "0123456789")] == '\0' && number >= least
@@ -47,7 +48,7 @@ number_parse(const char *text, uint32_t least, uint32_t *ret_number)
 static bool
 nodes_parse(char *list, struct witness_head *head)
 {
-	while (list != NULL && head->count < WITNESS_NODES_MAX) {
+	while (list != nullptr && head->count < WITNESS_NODES_MAX) {
 		uint32_t node_id, at = head->count++;
 
 		if (!number_parse(strsep(&list, ","), 1, &node_id))
@@ -58,7 +59,7 @@ nodes_parse(char *list, struct witness_head *head)
 			return refuse("The list", "has node %" PRIu32 " twice", node_id);
 		head->node_id[at] = node_id;
 	}
-	return (list == NULL && head->count % 2 == 0)
+	return (list == nullptr && head->count % 2 == 0)
 	    || refuse("A witness", "needs an even number of nodes, up to %u", WITNESS_NODES_MAX);
 }
 
@@ -101,7 +102,7 @@ nodes_print(const char *name, const struct witness_head *head, uint32_t places)
 static bool
 show(char **argument)
 {
-	struct content content = { 0 };
+	struct content content = {};
 
 	if (!content_read(argument[0], storage_open(argument[0], O_RDONLY), &content))
 		return false;
@@ -138,7 +139,7 @@ static bool
 mark(char **argument)
 {
 	const char *path = argument[0];
-	struct content content = { 0 };
+	struct content content = {};
 	uint8_t data[WITNESS_DATA_BYTES];
 	uint32_t node_id, count, at = 0;
 	uint64_t id;
@@ -184,7 +185,7 @@ device_erase(const char *path, int fd, uint64_t id)
 static bool
 file_erase(const char *path, int fd)
 {
-	const int r = storage_write_data(fd, 0, (const uint8_t [WITNESS_DATA_BYTES]) { 0 });
+	const int r = storage_write_data(fd, 0, (const uint8_t [WITNESS_DATA_BYTES]) {});
 
 	(void) close(fd);
 	return is_written(path, r) && (unlink(path) == 0 || refuse_error(path, "deleted", -errno));
@@ -218,7 +219,7 @@ blocks_write(const char *path, int fd, const struct witness_head *head)
 	memset(storage_buffer, 0, sizeof storage_buffer);
 	witness_head_encode(head, storage_buffer[0]);
 	for (uint32_t block = 1; block < count; block++)
-		witness_entry_encode(head->id, block, &(struct witness_entry) { 0 },
+		witness_entry_encode(head->id, block, &(struct witness_entry) {},
 		    storage_buffer[block]);
 	return is_written(path, storage_write(fd, 1, count - 1))
 	    && is_written(path, storage_write(fd, 0, 1));
@@ -268,7 +269,7 @@ place_fill(const char *path, struct place place, uint64_t old_id, const struct w
 static bool
 create(char **argument)
 {
-	struct witness_head head = { 0 };
+	struct witness_head head = {};
 	struct place place;
 	uint64_t old_id;
 
@@ -288,9 +289,8 @@ create(char **argument)
 
 /* The priority is for a machine with much load. */
 static bool
-child(char **argument)
+child(char **)
 {
-	(void) argument;
 	(void) signal(SIGTERM, SIG_DFL);
 	writer_shield(false);
 	(void) setpriority(PRIO_PROCESS, 0, NICE_FIRST);

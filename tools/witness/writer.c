@@ -33,7 +33,7 @@ writer_shield(bool is_writing)
 	(void) sigemptyset(&term);
 	(void) sigaddset(&term, SIGTERM);
 	(void) prctl(PR_SET_PDEATHSIG, is_writing ? SIGCONT : SIGKILL);
-	(void) sigprocmask(is_writing ? SIG_BLOCK : SIG_UNBLOCK, &term, NULL);
+	(void) sigprocmask(is_writing ? SIG_BLOCK : SIG_UNBLOCK, &term, nullptr);
 }
 
 /* Each witness has its own byte of the file.  All its blocks have the id behind the magic. */
@@ -51,7 +51,7 @@ writer_lock(const uint8_t block[WITNESS_DATA_BYTES])
 	const char *path = getenv(WITNESS_LOCK_VARIABLE);
 	struct flock lock = { .l_type = F_WRLCK, .l_start = byte_of(block), .l_len = 1 };
 
-	if (path == NULL)
+	if (path == nullptr)
 		return -ENOLCK;
 	if (lock_fd < 0)
 		lock_fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, S_IRUSR | S_IWUSR);
@@ -60,7 +60,7 @@ writer_lock(const uint8_t block[WITNESS_DATA_BYTES])
 			return 0;
 		if (errno != EAGAIN && errno != EACCES)
 			return -ENOLCK;
-		(void) poll(NULL, 0, TRY_MS);
+		(void) poll(nullptr, 0, TRY_MS);
 	}
 	return -WITNESS_WRITE_HANGS;
 }

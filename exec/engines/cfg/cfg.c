@@ -25,7 +25,7 @@ cfg_init(struct cs_host *host, void **ret_instance)
 	uint64_t track_id;
 	int r;
 
-	if (cfg == NULL)
+	if (cfg == nullptr)
 		return -ENOMEM;
 	cfg->host = host;
 	cfg->ops = cs_host_ops(host);
@@ -59,7 +59,7 @@ cfg_conn_open(void *instance, struct cs_conn *conn)
 	struct cfg *cfg = instance;
 	struct cfg_client *client = calloc(1, sizeof *client);
 
-	if (client == NULL)
+	if (client == nullptr)
 		return -ENOMEM;
 	client->conn = conn;
 	LIST_INSERT_HEAD(&cfg->clients, client, link);
@@ -73,18 +73,18 @@ cfg_conn_close(void *instance, struct cs_conn *conn)
 	struct cfg *cfg = instance;
 	struct cfg_client *client = cfg->ops->conn_private(conn);
 
-	cfg->ops->conn_private_set(conn, NULL);
+	cfg->ops->conn_private_set(conn, nullptr);
 	LIST_REMOVE(client, link);
 	cfg_shutdown_close(cfg, client);
 	if (cfg->reload.caller == client)
-		cfg->reload.caller = NULL;	/* the request goes on without it */
+		cfg->reload.caller = nullptr;	/* the request goes on without it */
 	if (cfg->patience.caller == client)
-		cfg->patience.caller = NULL;
+		cfg->patience.caller = nullptr;
 	free(client);
 }
 
 static void
-call_local(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
+call_local(struct cfg *cfg, struct cfg_client *client, const struct cs_request *)
 {
 	const uint32_t node_id = cfg->ops->node_id(cfg->host);
 	const struct cfg_wire_local reply = {
@@ -92,7 +92,6 @@ call_local(struct cfg *cfg, struct cfg_client *client, const struct cs_request *
 		.node_id = node_id,
 	};
 
-	(void) request;
 	cfg->ops->reply(cfg->host, client->conn, &reply, sizeof reply);
 }
 
@@ -211,7 +210,7 @@ static void
 call_ignore(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
 	struct cfg_wire_ignore head;
-	uint32_t node_ids[CFG_WIRE_IGNORE_MAX] = { 0 };
+	uint32_t node_ids[CFG_WIRE_IGNORE_MAX] = {};
 	const size_t len = request->len - sizeof head;
 	int r = -EINVAL;
 
@@ -226,11 +225,10 @@ call_ignore(struct cfg *cfg, struct cfg_client *client, const struct cs_request 
 }
 
 static void
-call_reopen(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
+call_reopen(struct cfg *cfg, struct cfg_client *client, const struct cs_request *)
 {
-	int r = cfg->ops->command(cfg->host, CS_COMMAND_REOPEN_LOGS, NULL, 0);
+	int r = cfg->ops->command(cfg->host, CS_COMMAND_REOPEN_LOGS, nullptr, 0);
 
-	(void) request;
 	cfg_reply(cfg, client->conn, cfg_error(r));
 }
 
@@ -279,9 +277,9 @@ cfg_request(void *instance, struct cs_conn *conn, const struct cs_request *reque
 {
 	struct cfg *cfg = instance;
 	const struct call *call = request->function < sizeof calls / sizeof calls[0]
-	    ? &calls[request->function] : NULL;
+	    ? &calls[request->function] : nullptr;
 
-	if (call == NULL || call->handle == NULL)
+	if (call == nullptr || call->handle == nullptr)
 		cfg_reply(cfg, conn, CS_ERR_NOT_SUPPORTED);
 	else if (call->who == ADMIN && !cfg->ops->conn_may_change(cfg->host, conn))
 		cfg_reply(cfg, conn, CS_ERR_ACCESS);
@@ -293,13 +291,12 @@ cfg_request(void *instance, struct cs_conn *conn, const struct cs_request *reque
 }
 
 static void
-cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+cfg_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_t len)
 {
 	struct cfg *cfg = instance;
 	struct buf_reader in = buf_reader(data, len);
 	uint8_t type = buf_get_u8(&in);
 
-	(void) incarnation;
 	if (type == CFG_MESSAGE_KILL) {
 		cfg_kill_take(cfg, node_id, &in);
 		return;

@@ -47,7 +47,7 @@ version_show(const struct cfg *cfg, uint32_t node_id, uint64_t version)
 	for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
 		(void) snprintf(key, sizeof key, "%s%" PRIu32 ".config_version", prefixes[i],
 		    node_id);
-		(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, key, &value);
+		(void) cfg->ops->store(cfg->host)->set(cfg->host, nullptr, key, &value);
 	}
 }
 
@@ -103,12 +103,12 @@ bool
 cfg_compare_was_unlike(const struct cfg *cfg)
 {
 	const struct cfg_compare *compare = &cfg->compare;
-	const uint64_t *last = NULL;
+	const uint64_t *last = nullptr;
 
 	for (size_t i = 0; i < cfg->member_count; i++) {
 		if (!compare->heard[i])
 			continue;
-		if (last != NULL && *last != compare->hash[i])
+		if (last != nullptr && *last != compare->hash[i])
 			return true;
 		last = &compare->hash[i];
 	}
@@ -182,7 +182,7 @@ cfg_list_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	if (cfg->compare.done || from == own_id)
 		return;
 	pair.theirs = theirs = strndup((const char *) in->at, in->left);
-	if (theirs == NULL)
+	if (theirs == nullptr)
 		return;
 	buf_put_u32(&out, from);
 	if (cfg_judge_differs(&pair, text))

@@ -30,7 +30,7 @@ is_one_network(const char *a, const char *b)
 {
 	size_t len = strcspn(a, "\n");
 
-	if (memchr(a, ':', len) == NULL && strspn(a, "0123456789.") != len)
+	if (memchr(a, ':', len) == nullptr && strspn(a, "0123456789.") != len)
 		return false;
 	while (len > 0 && a[len - 1] != '.' && a[len - 1] != ':')
 		len--;
@@ -45,12 +45,12 @@ nat_explains(const struct cfg_pair *pair, const struct cfg_line *line, const cha
 	if (!line->is_address || is_one_network(line->value, their_value)
 	    || (line->node_id != pair->hidden[0] && line->node_id != pair->hidden[1]))
 		return false;
-	if (pair->used == NULL)
+	if (pair->used == nullptr)
 		return true;
 	/* The link must be new for both nodes, or they have different addresses for it already. */
 	was = strstr(pair->theirs, "\n\n");
 	ours = cfg_list_value(pair->used, line->name);
-	theirs = cfg_list_node_value(was == NULL ? "" : was + 2, CFG_LIST_WAS, line->node_id,
+	theirs = cfg_list_node_value(was == nullptr ? "" : was + 2, CFG_LIST_WAS, line->node_id,
 	    line->key);
 	return ours[0] == '\0' || theirs[0] == '\0' ? ours[0] == theirs[0]
 	    : !cfg_list_values_equal(ours, theirs);
@@ -75,7 +75,7 @@ cfg_judge_differs(const struct cfg_pair *pair, char why[CFG_TEXT_MAX])
 	while (has_a || has_b) {
 		const int order = !has_a ? 1 : !has_b ? -1 : strcmp(a.name, b.name);
 		const struct cfg_line *line = order <= 0 ? &a : &b;
-		const bool fits = (pair->exempt != NULL && strcmp(line->name, pair->exempt) == 0)
+		const bool fits = (pair->exempt != nullptr && strcmp(line->name, pair->exempt) == 0)
 		    || (order == 0 && (cfg_list_values_equal(a.value, b.value)
 		    || nat_explains(pair, &a, b.value)));
 
@@ -105,9 +105,9 @@ cfg_judge_age(const struct cfg_pair *pair)
 {
 	const char *ours = pair->ours, *theirs = pair->theirs;
 	const uint64_t their_version = cfg_list_version(theirs);
-	const uint64_t our_version = ours == NULL ? their_version : cfg_list_version(ours);
+	const uint64_t our_version = ours == nullptr ? their_version : cfg_list_version(ours);
 	const char *their_key = cfg_list_value(theirs, CS_LIST_KEY_PRINT);
-	const char *our_key = ours == NULL ? "" : cfg_list_value(ours, CS_LIST_KEY_PRINT);
+	const char *our_key = ours == nullptr ? "" : cfg_list_value(ours, CS_LIST_KEY_PRINT);
 
 	if (our_version != their_version)
 		return our_version < their_version ? -1 : 1;
@@ -123,7 +123,7 @@ cfg_judge_explain(const struct cfg_pair *pair, uint32_t own_id, char why[CFG_TEX
 {
 	const struct cfg_pair own = { .ours = pair->ours, .theirs = pair->used };
 	char edits[CFG_TEXT_MAX];
-	const bool is_unedited = pair->ours != NULL && !cfg_judge_differs(&own, edits);
+	const bool is_unedited = pair->ours != nullptr && !cfg_judge_differs(&own, edits);
 	struct text text = text_resume(why, CFG_TEXT_MAX);
 
 	if (is_unedited && cfg_judge_age(pair) <= 0)

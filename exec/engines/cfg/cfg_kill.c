@@ -22,7 +22,7 @@ cfg_member_find(const struct cfg *cfg, uint32_t node_id)
 	for (size_t i = 0; i < cfg->member_count; i++)
 		if (cfg->member[i].node_id == node_id)
 			return &cfg->member[i];
-	return NULL;
+	return nullptr;
 }
 
 static cs_error_t
@@ -33,7 +33,7 @@ kill_send(const struct cfg *cfg, uint32_t node_id, const void *reason, size_t re
 	struct buf_writer out = buf_writer(message, sizeof message);
 	struct iovec iov = { .iov_base = message };
 
-	if (member == NULL)
+	if (member == nullptr)
 		return CS_ERR_NOT_EXIST;
 	/* The engines of the other nodes are known after the synchronisation. */
 	if (!cfg->ops->is_active(cfg->host))
@@ -78,7 +78,7 @@ cfg_kill_take(const struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	const struct cs_member *member = cfg_member_find(cfg, node_id);
 	const char *mark = in->left > 0 ? ": " : "";
 
-	if (!buf_reader_ok(in) || member == NULL || member->incarnation != incarnation)
+	if (!buf_reader_ok(in) || member == nullptr || member->incarnation != incarnation)
 		return;
 	reason_copy(reason, sizeof reason, in->at, in->left);
 	if (node_id != cfg->ops->node_id(cfg->host)) {

@@ -63,7 +63,7 @@ cfg_list_values_equal(const char *a, const char *b)
 uint64_t
 cfg_list_version(const char *list)
 {
-	return strtoull(cfg_list_value(list, "totem.config_version"), NULL, 10);
+	return strtoull(cfg_list_value(list, "totem.config_version"), nullptr, 10);
 }
 
 bool
@@ -88,8 +88,8 @@ cfg_list_addresses(const char *head, const char *list, uint32_t node_id, const c
 	size_t len;
 	FILE *to = open_memstream(&text, &len);
 
-	if (to == NULL)
-		return NULL;
+	if (to == nullptr)
+		return nullptr;
 	(void) fprintf(to, "%s\n", head);
 	while (cfg_list_next(&list, &line))
 		if (line.is_address && (node_id == 0 || line.node_id == node_id))
@@ -98,7 +98,7 @@ cfg_list_addresses(const char *head, const char *list, uint32_t node_id, const c
 	if (fclose(to) == 0)
 		return text;
 	free(text);
-	return NULL;
+	return nullptr;
 }
 
 char *
@@ -106,10 +106,10 @@ cfg_list_ask(const char *list, const char *used, bool is_forced)
 {
 	char *text = cfg_list_addresses(list, used, 0, CFG_LIST_WAS), *forced;
 
-	if (text == NULL || !is_forced)
+	if (text == nullptr || !is_forced)
 		return text;
 	if (asprintf(&forced, "%s" CFG_LIST_FORCED, text) < 0)
-		forced = NULL;
+		forced = nullptr;
 	free(text);
 	return forced;
 }

@@ -6,7 +6,6 @@
  */
 #ifndef EXEC_ENGINES_CFG_LIST_H
 #define EXEC_ENGINES_CFG_LIST_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

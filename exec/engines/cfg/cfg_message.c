@@ -70,9 +70,9 @@ cfg_text_store(const struct cfg *cfg, const char *key, const char *text)
 	const struct cs_value value = { CS_VALUE_STRING, text, strlen(text) + 1 };
 
 	if (text[0] == '\0')
-		(void) store->remove(cfg->host, NULL, key);
+		(void) store->remove(cfg->host, nullptr, key);
 	else
-		(void) store->set(cfg->host, NULL, key, &value);
+		(void) store->set(cfg->host, nullptr, key, &value);
 }
 
 bool
@@ -113,7 +113,7 @@ message_keep(struct cfg *cfg, enum cfg_message type, const struct iovec iov[3])
 	free(unsent->data);
 	unsent->len = iov[0].iov_len + iov[1].iov_len + iov[2].iov_len;
 	unsent->data = malloc(unsent->len);
-	if (unsent->data == NULL)
+	if (unsent->data == nullptr)
 		cfg->ops->fail(cfg->host, "no memory for a message that the others wait for");
 	for (size_t i = 0; i < 3; i++) {
 		if (iov[i].iov_len > 0)
@@ -141,7 +141,7 @@ cfg_unsent_drop(struct cfg *cfg)
 {
 	for (size_t i = 0; i < CFG_MESSAGE_COUNT; i++) {
 		free(cfg->unsent[i].data);
-		cfg->unsent[i].data = NULL;
+		cfg->unsent[i].data = nullptr;
 	}
 }
 
@@ -154,12 +154,12 @@ cfg_unsent_send(struct cfg *cfg)
 		struct cfg_unsent *unsent = &cfg->unsent[i];
 		const struct iovec iov = { unsent->data, unsent->len };
 
-		if (unsent->data == NULL)
+		if (unsent->data == nullptr)
 			continue;
 		if (cfg->ops->multicast(cfg->host, guarantee_of(cfg, i), &iov, 1) == -EAGAIN)
 			return false;
 		free(unsent->data);
-		unsent->data = NULL;
+		unsent->data = nullptr;
 	}
 	return true;
 }

@@ -49,7 +49,7 @@ members_tell(struct cfg *cfg, enum cfg_message type, const char *text)
 static enum cfg_verdict
 merge_await(struct cfg *cfg)
 {
-	const int r = cfg->ops->command(cfg->host, CS_COMMAND_END_PROBATION, NULL, 0);
+	const int r = cfg->ops->command(cfg->host, CS_COMMAND_END_PROBATION, nullptr, 0);
 
 	cfg->paths.awaits_merge = r == -EINPROGRESS;
 	return cfg->paths.awaits_merge ? CFG_WAIT : CFG_APPLY;
@@ -191,9 +191,9 @@ cfg_paths_failure(const struct cfg *cfg)
 	const bool is_recent = paths->failed_ns != 0
 	    && cfg->ops->now_ns(cfg->host) < paths->failed_ns + FAILURE_NS;
 	const bool is_same = !reload->is_forced && reload->list_hash == paths->list_hash;
-	const bool has_waited = reload->caller != NULL && reload->caller->was_deferred;
+	const bool has_waited = reload->caller != nullptr && reload->caller->was_deferred;
 
-	return is_recent && is_same && has_waited ? paths->failure : NULL;
+	return is_recent && is_same && has_waited ? paths->failure : nullptr;
 }
 
 /* --- messages of the others ------------------------------------------------------------------ */
@@ -207,13 +207,13 @@ warnings_take(struct cfg_paths *paths, struct buf_reader *in)
 
 	while (in->left > 0) {
 		const uint8_t *end = memchr(in->at, '\n', in->left);
-		const size_t len = end == NULL ? in->left : (size_t) (end - in->at);
+		const size_t len = end == nullptr ? in->left : (size_t) (end - in->at);
 
 		(void) text_escape(TEXT_LINE, (const char *) in->at, len, line, sizeof line);
-		(void) buf_get_bytes(in, len + (end != NULL));
+		(void) buf_get_bytes(in, len + (end != nullptr));
 		if (all.len + sizeof WARNING + strlen(line) + 2 > all.size)
 			return;
-		if (strstr(all.str, line) == NULL)
+		if (strstr(all.str, line) == nullptr)
 			text_add(&all, "%s" WARNING "%s.", all.len > 0 ? "\n" : "", line);
 	}
 }

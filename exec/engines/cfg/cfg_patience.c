@@ -60,14 +60,14 @@ static void
 level_set(struct cfg *cfg, enum cs_patience level)
 {
 	const uint64_t until_s = level != CS_PATIENCE_ON ? 0
-	    : (uint64_t) time(NULL) + left_ms(cfg) / 1000;
+	    : (uint64_t) time(nullptr) + left_ms(cfg) / 1000;
 	const struct cs_value value = { CS_VALUE_UINT64, &until_s, sizeof until_s };
 	const uint8_t byte = (uint8_t) level;
 
 	if (level != cfg->patience.level)
 		(void) cfg->ops->command(cfg->host, CS_COMMAND_PATIENCE, &byte, sizeof byte);
 	cfg->patience.level = level;
-	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, CS_KEY_PATIENCE_UNTIL, &value);
+	(void) cfg->ops->store(cfg->host)->set(cfg->host, nullptr, CS_KEY_PATIENCE_UNTIL, &value);
 }
 
 static void
@@ -76,9 +76,9 @@ caller_answer(struct cfg *cfg, cs_error_t error, const char *why)
 	struct cfg_wire_patience reply = { .error = error };
 
 	(void) snprintf(reply.why, sizeof reply.why, "%s", why);
-	if (cfg->patience.caller != NULL)
+	if (cfg->patience.caller != nullptr)
 		cfg->ops->reply(cfg->host, cfg->patience.caller->conn, &reply, sizeof reply);
-	cfg->patience.caller = NULL;
+	cfg->patience.caller = nullptr;
 }
 
 static void
@@ -238,7 +238,7 @@ look_ns(const struct cfg *cfg)
 	const struct cfg_patience *p = &cfg->patience;
 	const uint64_t now_ns = now_of(cfg);
 
-	if (p->caller != NULL || (p->round != 0 && p->said == 0
+	if (p->caller != nullptr || (p->round != 0 && p->said == 0
 	    && now_ns < p->round_ns + CONFIRM_NS))
 		return LOOK_NS;
 	if (p->level == CS_PATIENCE_FADING)
@@ -251,7 +251,8 @@ cfg_patience_look(struct cfg *cfg)
 {
 	struct cfg_patience *p = &cfg->patience;
 
-	if (cfg_ring_runs(cfg) && (p->level == CS_PATIENCE_ON || p->asked != 0 || p->caller != NULL)
+	if (cfg_ring_runs(cfg)
+	    && (p->level == CS_PATIENCE_ON || p->asked != 0 || p->caller != nullptr)
 	    && cfg_outsider(cfg) != 0) {
 		refuse(cfg, cfg_outsider(cfg), /* lacks_engine= */ true, /* ends= */ true);
 		patience_end(cfg);
@@ -263,7 +264,7 @@ cfg_patience_look(struct cfg *cfg)
 	}
 	if (p->level == CS_PATIENCE_FADING && now_of(cfg) >= p->fades_ns)
 		level_set(cfg, CS_PATIENCE_OFF);
-	if (p->caller != NULL)
+	if (p->caller != nullptr)
 		caller_look(cfg);
 	cs_assert(left_ms(cfg) <= CFG_WIRE_PATIENCE_MAX * UINT64_C(1000));
 	cfg_timer_set(cfg, CFG_TIMER_PATIENCE, look_ns(cfg));
@@ -336,7 +337,7 @@ cfg_patience_ring(struct cfg *cfg)
 {
 	struct cfg_patience *p = &cfg->patience;
 
-	p->wish_due = p->level == CS_PATIENCE_ON || p->asked != 0 || p->caller != NULL;
+	p->wish_due = p->level == CS_PATIENCE_ON || p->asked != 0 || p->caller != nullptr;
 	p->round = 0;
 	p->was_cancelled = false;
 	memset(p->heard, 0, sizeof p->heard);
@@ -361,7 +362,8 @@ cfg_request_patience(struct cfg *cfg, struct cfg_client *client, const struct cs
 	struct cfg_wire_flags seconds;
 
 	memcpy(&seconds, request->data, sizeof seconds);
-	if (seconds.flags > CFG_WIRE_PATIENCE_MAX || p->caller != NULL || cfg->member_count == 0) {
+	if (seconds.flags > CFG_WIRE_PATIENCE_MAX || p->caller != nullptr
+	    || cfg->member_count == 0) {
 		cfg_reply(cfg, client->conn, seconds.flags > CFG_WIRE_PATIENCE_MAX
 		    ? CS_ERR_INVALID_PARAM : CS_ERR_TRY_AGAIN);
 		return;

@@ -70,16 +70,16 @@ request_close(struct cfg *cfg, cs_error_t error)
 	struct cfg_client *caller = reload->caller;
 
 	cfg_state_enter(cfg, CFG_RELOAD_IDLE);
-	reload->caller = NULL;
+	reload->caller = nullptr;
 	free(reload->theirs);
-	reload->theirs = NULL;
+	reload->theirs = nullptr;
 	reload->late.until_ns = 0;
 	if (error == CS_OK)
 		reload->late.shared_ns = 0;
 	cfg_remarks_clear(cfg);
 	cfg_key_settle(cfg);
 	reload->is_forced = false;
-	if (caller == NULL)
+	if (caller == nullptr)
 		return;
 	caller->was_deferred = error == CS_ERR_TRY_AGAIN;
 	cfg_reply(cfg, caller->conn, error);
@@ -92,7 +92,7 @@ request_end(struct cfg *cfg, cs_error_t error, const char *why)
 	const int32_t status = (int32_t) error;
 	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
 
-	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, "config.reload_status", &number);
+	(void) cfg->ops->store(cfg->host)->set(cfg->host, nullptr, "config.reload_status", &number);
 	cfg_text_store(cfg, ERROR_KEY, why);
 	request_close(cfg, error);
 }
@@ -254,7 +254,7 @@ file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	    .used = cfg->ops->config_common(cfg->host) };
 	const int age = cfg_judge_age(&pair);
 
-	if (list != NULL && cfg_judge_differs(&pair, why) && may_keep_token(cfg, pair)) {
+	if (list != nullptr && cfg_judge_differs(&pair, why) && may_keep_token(cfg, pair)) {
 		cfg->ops->log(cfg->host, LOG_WARNING, "This node keeps its token time: %s.", why);
 		why[0] = '\0';
 	}
@@ -262,7 +262,7 @@ file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	    && file_await(cfg))
 		return;
 	if (why[0] == '\0') {
-		paths_begin(cfg, strstr(reload->theirs, CFG_LIST_FORCED) != NULL);
+		paths_begin(cfg, strstr(reload->theirs, CFG_LIST_FORCED) != nullptr);
 		return;
 	}
 	cfg_judge_explain(&pair, cfg->ops->node_id(cfg->host), why);
@@ -275,7 +275,7 @@ static bool
 late_holds(struct cfg *cfg, const char *list)
 {
 	struct cfg_late *late = &cfg->reload.late;
-	const uint64_t hash = list == NULL ? 0 : hash_text(list);
+	const uint64_t hash = list == nullptr ? 0 : hash_text(list);
 	const bool is_new = hash != 0 && hash != late->asked, is_stable = hash == late->seen;
 
 	late->seen = hash;
@@ -297,7 +297,7 @@ own_file_is_refused(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
 	const char *used = cfg->ops->config_common(cfg->host);
 
-	if (list == NULL)
+	if (list == nullptr)
 		return true;
 	if (cfg_is_key_only(cfg))
 		return false;
@@ -311,7 +311,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
 	const char *used = cfg->ops->config_common(cfg->host);
 	const uint32_t own_id = cfg->ops->node_id(cfg->host);
-	const char *failure = cfg_is_key_only(cfg) ? NULL : cfg_paths_failure(cfg);
+	const char *failure = cfg_is_key_only(cfg) ? nullptr : cfg_paths_failure(cfg);
 	uint8_t body[8];
 	struct buf_writer out = buf_writer(body, sizeof body);
 	char *text;
@@ -325,7 +325,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 		request_refuse(cfg, reason.str);
 		return;
 	}
-	if (failure != NULL) {
+	if (failure != nullptr) {
 		request_refuse(cfg, failure);
 		return;
 	}
@@ -333,7 +333,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	cfg->reload.leaves = cfg_list_lacks_node(list, own_id);
 	buf_put_u64(&out, ++cfg->reload.number);
 	text = cfg_list_ask(list, used, cfg->reload.is_forced);
-	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, text != NULL ? text : list);
+	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, text != nullptr ? text : list);
 	free(text);
 }
 
@@ -342,7 +342,7 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 {
 	struct cfg *cfg = instance;
 	struct cfg_reload *reload = &cfg->reload;
-	const char *list = file->error < 0 ? NULL : file->common;
+	const char *list = file->error < 0 ? nullptr : file->common;
 	const uint64_t hash = hash_text(file->common);
 	char why[CFG_TEXT_MAX] = "", key_list[CFG_TEXT_MAX];
 
@@ -354,7 +354,7 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	if (hash != reload->list_hash)
 		reload->late.shared_ns = 0;	/* files still arrive, so the next wait is whole */
 	reload->list_hash = hash;
-	if (list == NULL) {
+	if (list == nullptr) {
 		(void) snprintf(why, sizeof why, "%s", file->why);
 	} else if (cfg_is_key_only(cfg)) {
 		cfg_list_key_only(file->keeps_cipher ? list : "", key_list);
@@ -381,9 +381,9 @@ ask_examine(struct cfg *cfg, const struct buf_reader *in)
 	const uint32_t own_id = cfg->ops->node_id(cfg->host);
 	char why[CFG_TEXT_MAX] = "";
 
-	cs_assert(reload->state == CFG_RELOAD_IDLE && reload->theirs == NULL);
+	cs_assert(reload->state == CFG_RELOAD_IDLE && reload->theirs == nullptr);
 	reload->theirs = strndup((const char *) in->at, in->left);
-	if (reload->theirs == NULL) {
+	if (reload->theirs == nullptr) {
 		cfg_vote_refuse(cfg, CFG_VOTE_NO, strerror(ENOMEM));
 		return;
 	}
@@ -439,7 +439,7 @@ switched_send(struct cfg *cfg)
 static void
 key_apply(struct cfg *cfg)
 {
-	cs_assert(cfg->reload.caller == NULL);
+	cs_assert(cfg->reload.caller == nullptr);
 	if (cfg->ops->config_key(cfg->host, CS_KEY_SWITCH) < 0)
 		cfg->ops->fail(cfg->host, "the new key cannot be used here, although the other "
 		    "nodes use it");
@@ -481,7 +481,7 @@ static void
 refuse(struct cfg *cfg, uint32_t from, bool is_newer, const struct buf_reader *in)
 {
 	struct cfg_reload *reload = &cfg->reload;
-	const bool caller_can_wait = reload->caller != NULL && !reload->late.client_writes;
+	const bool caller_can_wait = reload->caller != nullptr && !reload->late.client_writes;
 	char reason[CFG_TEXT_MAX], *why = reload->late.why;
 
 	(void) text_escape(TEXT_LINE, (const char *) in->at, in->left, reason, sizeof reason);

@@ -18,14 +18,14 @@ cfg_remarks_clear(struct cfg *cfg)
 {
 	free(cfg->remarks.own);
 	free(cfg->remarks.view);
-	cfg->remarks = (struct cfg_remarks) { .own = NULL };
+	cfg->remarks = (struct cfg_remarks) { .own = nullptr };
 }
 
 void
 cfg_remarks_make(struct cfg *cfg, const struct cs_config_file *file)
 {
 	free(cfg->remarks.own);
-	cfg->remarks.own = cfg_list_addresses(file->kept == NULL ? "" : file->kept,
+	cfg->remarks.own = cfg_list_addresses(file->kept == nullptr ? "" : file->kept,
 	    cfg->reload.round.open ? file->common : "", cfg->reload.round.asker, CFG_LIST_NODE);
 }
 
@@ -35,7 +35,7 @@ view_take(struct cfg_remarks *remarks, uint32_t from, const char *view)
 	const struct cfg_pair pair = { view, remarks->view, .their_id = remarks->view_from };
 	char text[CFG_TEXT_MAX];
 
-	if (remarks->view == NULL) {
+	if (remarks->view == nullptr) {
 		remarks->view = strdup(view);
 		remarks->view_from = from;
 	} else if (cfg_judge_differs(&pair, text)) {
@@ -52,7 +52,7 @@ cfg_remarks_take(struct cfg *cfg, uint32_t from, const struct buf_reader *in)
 	struct text kept = text_resume(remarks->kept, sizeof remarks->kept);
 	size_t names_len;
 
-	if (text == NULL)
+	if (text == nullptr)
 		return;
 	names_len = strcspn(text, "\n");
 	(void) text_escape(TEXT_LINE, text, names_len, names, sizeof names);

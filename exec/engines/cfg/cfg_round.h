@@ -11,7 +11,6 @@
  */
 #ifndef EXEC_ENGINES_CFG_ROUND_H
 #define EXEC_ENGINES_CFG_ROUND_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

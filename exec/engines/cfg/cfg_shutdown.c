@@ -53,7 +53,7 @@ question_forget(struct cfg *cfg)
 {
 	struct cfg_client *client;
 
-	cfg->requester = NULL;
+	cfg->requester = nullptr;
 	cfg_timer_set(cfg, CFG_TIMER_SHUTDOWN, CFG_NEVER);
 	LIST_FOREACH(client, &cfg->clients, link)
 		client->asked = client->asked && cfg->ending;
@@ -108,7 +108,7 @@ cfg_request_shutdown(struct cfg *cfg, struct cfg_client *client, const struct cs
 	}
 	if (head.flags == COROSYNC_CFG_SHUTDOWN_FLAG_IMMEDIATE) {
 		cfg_reply(cfg, client->conn, daemon_end(cfg, client));
-		if (cfg->ending && cfg->requester != NULL)
+		if (cfg->ending && cfg->requester != nullptr)
 			question_end(cfg, CS_OK);
 		return;
 	}
@@ -116,7 +116,7 @@ cfg_request_shutdown(struct cfg *cfg, struct cfg_client *client, const struct cs
 		cfg_reply(cfg, client->conn, CS_OK);
 		return;
 	}
-	if (cfg->requester != NULL) {
+	if (cfg->requester != nullptr) {
 		cfg_reply(cfg, client->conn, CS_ERR_EXIST);
 		return;
 	}
@@ -139,7 +139,7 @@ cfg_request_shutdown(struct cfg *cfg, struct cfg_client *client, const struct cs
 static void
 question_look(struct cfg *cfg)
 {
-	if (cfg->requester != NULL && !cfg->ending && awaited_count(cfg) == 0)
+	if (cfg->requester != nullptr && !cfg->ending && awaited_count(cfg) == 0)
 		question_end(cfg, daemon_end(cfg, cfg->requester));
 }
 
@@ -159,7 +159,7 @@ cfg_request_answer(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 	}
 	client->asked = false;
 	cfg_reply(cfg, client->conn, CS_OK);
-	if (cfg->requester != NULL && answer.flags == COROSYNC_CFG_SHUTDOWN_FLAG_NO
+	if (cfg->requester != nullptr && answer.flags == COROSYNC_CFG_SHUTDOWN_FLAG_NO
 	    && cfg->shutdown_flags == COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST) {
 		cfg->ops->log(cfg->host, LOG_NOTICE, "Process %d of user %u refused the shutdown.",
 		    (int) cfg->ops->conn_pid(client->conn),
@@ -175,7 +175,7 @@ cfg_shutdown_expire(struct cfg *cfg)
 {
 	const struct cfg_client *client;
 
-	if (cfg->requester == NULL || cfg->ending)
+	if (cfg->requester == nullptr || cfg->ending)
 		return;
 	LIST_FOREACH(client, &cfg->clients, link)
 		if (client->asked)
@@ -210,7 +210,7 @@ cfg_shutdown_leave(void *instance)
 	struct cfg *cfg = instance;
 
 	cfg->ending = true;
-	if (cfg->requester != NULL)
+	if (cfg->requester != nullptr)
 		question_end(cfg, CS_OK);
 	return 0;
 }

@@ -33,7 +33,7 @@ cfg_vote_agree(struct cfg *cfg)
 	const bool is_asker = cfg->reload.round.asker == cfg->ops->node_id(cfg->host);
 
 	if (is_asker || cfg_key_accept(cfg))
-		vote_send(cfg, CFG_VOTE_YES, cfg->remarks.own != NULL ? cfg->remarks.own : "");
+		vote_send(cfg, CFG_VOTE_YES, cfg->remarks.own != nullptr ? cfg->remarks.own : "");
 	else
 		cfg_vote_refuse(cfg, CFG_VOTE_NO, CFG_KEY_UNUSABLE);
 }

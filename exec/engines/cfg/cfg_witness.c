@@ -16,7 +16,7 @@
 static uint64_t
 number_of(const char *list, const char *name)
 {
-	return strtoull(cfg_list_value(list, name), NULL, 10);
+	return strtoull(cfg_list_value(list, name), nullptr, 10);
 }
 
 static struct vq_voters
@@ -28,8 +28,8 @@ nodes_of(const char *list)
 	for (const char *at = list; cfg_list_next(&at, &line) && nodes.count < VQ_NODES_MAX;) {
 		if (line.node_id != 0 && strcmp(line.key, "quorum_votes") == 0)
 			vq_voter_set(&nodes, line.node_id,
-			    (uint32_t) strtoul(line.value, NULL, 10));
-		else if (line.node_id != 0 && vq_voter_find(&nodes, line.node_id) == NULL)
+			    (uint32_t) strtoul(line.value, nullptr, 10));
+		else if (line.node_id != 0 && vq_voter_find(&nodes, line.node_id) == nullptr)
 			vq_voter_set(&nodes, line.node_id, 1);
 	}
 	return nodes;
@@ -39,7 +39,7 @@ nodes_of(const char *list)
 static bool
 witness_fits(const char *list)
 {
-	const uint64_t id = strtoull(cfg_list_value(list, VQ_KEY_WITNESS_ID), NULL, 16);
+	const uint64_t id = strtoull(cfg_list_value(list, VQ_KEY_WITNESS_ID), nullptr, 16);
 	const struct vq_voters nodes = nodes_of(list);
 	uint32_t node_id[VQ_NODES_MAX];
 
@@ -61,7 +61,7 @@ new_one_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 	    && (witness_fits(used) || !witness_fits(list))))
 		return false;
 	while (cfg_list_next(&list, &line)) {
-		if (line.node_id == 0 || cfg_member_find(cfg, line.node_id) != NULL)
+		if (line.node_id == 0 || cfg_member_find(cfg, line.node_id) != nullptr)
 			continue;
 		(void) snprintf(why, CFG_TEXT_MAX, "a new witness needs all nodes, but node %"
 		    PRIu32 " is absent; %s", line.node_id, cfg_list_lacks_node(used, line.node_id)
@@ -80,7 +80,7 @@ members_suffice(const struct cfg *cfg, const char *list)
 	uint64_t ours = 0;
 
 	for (const struct vq_voter *node = nodes.voter; node < nodes.voter + nodes.count; node++)
-		ours += cfg_member_find(cfg, node->node_id) != NULL ? node->votes : 0;
+		ours += cfg_member_find(cfg, node->node_id) != nullptr ? node->votes : 0;
 	if (number_of(list, "quorum.two_node") != 0 && nodes.count == 2 && expected <= 2)
 		return ours > 0;
 	return 2 * ours > vq_votes_sum(&nodes) && 2 * ours > expected;

@@ -72,7 +72,7 @@ cmap_init(struct cs_host *host, void **ret_instance)
 {
 	struct cmap *cmap = calloc(1, sizeof *cmap);
 
-	if (cmap == NULL)
+	if (cmap == nullptr)
 		return -ENOMEM;
 	cmap->host = host;
 	cmap->ops = cs_host_ops(host);
@@ -102,7 +102,7 @@ cmap_conn_open(void *instance, struct cs_conn *conn)
 	const struct cmap *cmap = instance;
 	struct cmap_client *client = calloc(1, sizeof *client);
 
-	if (client == NULL)
+	if (client == nullptr)
 		return -ENOMEM;
 	client->conn = conn;
 	LIST_INIT(&client->trackers);
@@ -114,7 +114,7 @@ static void
 large_drop(struct cmap_client *client)
 {
 	free(client->large);
-	client->large = NULL;
+	client->large = nullptr;
 	client->large_len = 0;
 }
 
@@ -124,7 +124,7 @@ cmap_conn_close(void *instance, struct cs_conn *conn)
 	struct cmap *cmap = instance;
 	struct cmap_client *client = cmap->ops->conn_private(conn);
 
-	cmap->ops->conn_private_set(conn, NULL);
+	cmap->ops->conn_private_set(conn, nullptr);
 	cmap_trackers_close(cmap, client);
 	large_drop(client);
 	free(client);
@@ -156,7 +156,7 @@ static int
 large_keep(struct cmap_client *client, const struct cs_value *value)
 {
 	client->large = malloc(value->len);
-	if (client->large == NULL)
+	if (client->large == nullptr)
 		return -ENOMEM;
 	memcpy(client->large, value->data, value->len);
 	client->large_len = value->len;
@@ -228,7 +228,7 @@ value_set(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 		return -EINVAL;
 	/* A text contains a zero byte only at its end. */
 	if (value.type == CS_VALUE_STRING && value.len > 0
-	    && memchr(value.data, '\0', value.len - 1) != NULL)
+	    && memchr(value.data, '\0', value.len - 1) != nullptr)
 		return -EINVAL;
 	if (!cmap_map_has(ask->head.map, ask->key))
 		return -EACCES;
@@ -434,7 +434,7 @@ ask_decode(const struct cs_request *request, struct cmap_ask *ret_ask)
 	if (ret_ask->head.key_len > CMAP_WIRE_KEY_MAX
 	    || ret_ask->head.key_len > ret_ask->rest_len
 	    || ret_ask->head.map > CMAP_MAP_STATS
-	    || memchr(data, '\0', ret_ask->head.key_len) != NULL)
+	    || memchr(data, '\0', ret_ask->head.key_len) != nullptr)
 		return -EBADMSG;
 	memcpy(ret_ask->key, data, ret_ask->head.key_len);
 	ret_ask->key[ret_ask->head.key_len] = '\0';
@@ -491,21 +491,17 @@ cmap_request(void *instance, struct cs_conn *conn, const struct cs_request *requ
 }
 
 static void
-cmap_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+cmap_deliver(void *instance, uint32_t node_id, uint64_t, const void *, size_t len)
 {
 	const struct cmap *cmap = instance;
 
-	(void) incarnation;
-	(void) data;
 	cmap->ops->log(cmap->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
 	    " is of a later version, ignoring it", len, node_id);
 }
 
 static void
-cmap_confchg(void *instance, const struct cs_configuration *configuration)
+cmap_confchg(void *, const struct cs_configuration *)
 {
-	(void) instance;
-	(void) configuration;
 }
 
 static void

@@ -123,7 +123,7 @@ files_write(struct cmap *cmap)
 		/* With polled keys the timer runs already. */
 		if (file->kept < file->changed && LIST_EMPTY(&cmap->polled))
 			cmap->ops->timer(cmap->host, cmap->ops->now_ns(cmap->host) + RETRY_NS);
-		if (begun->writing != NULL || file->tried >= file->changed)
+		if (begun->writing != nullptr || file->tried >= file->changed)
 			continue;
 		file->word[WORD_SUM] = words_sum(file);
 		file->tried = begun->serial;
@@ -154,9 +154,9 @@ cmap_kept(void *instance, const char *name, int error)
 	struct cmap *cmap = instance;
 	struct cmap_begun_file *file = cmap->begun.writing;
 
-	if (file == NULL)
+	if (file == nullptr)
 		return;
-	cmap->begun.writing = NULL;
+	cmap->begun.writing = nullptr;
 	if (error == 0)
 		file->kept = file->tried;
 	else if (file->error == 0)
@@ -174,7 +174,7 @@ change_is_pending(const struct cmap_begun *begun, uint64_t serial)
 		const struct cmap_begun_file *file = &begun->file[kind];
 
 		if (file->kept < file->changed && file->kept < serial)
-			return begun->writing != NULL;
+			return begun->writing != nullptr;
 	}
 	return false;
 }

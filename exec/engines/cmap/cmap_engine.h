@@ -73,7 +73,7 @@ struct cmap {
 		uint8_t bytes[sizeof(struct cmap_wire_value) + CMAP_WIRE_PAGE_BYTES];
 	} reply;
 };
-_Static_assert(CMAP_WIRE_PIECE_MAX <= CMAP_WIRE_PAGE_BYTES, "a piece fits into a reply");
+static_assert(CMAP_WIRE_PIECE_MAX <= CMAP_WIRE_PAGE_BYTES, "a piece fits into a reply");
 
 /* A call of a client, checked; the key has a zero byte. */
 struct cmap_ask {

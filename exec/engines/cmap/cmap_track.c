@@ -25,7 +25,7 @@ int
 cmap_trackers_init(struct cmap *cmap)
 {
 	cmap->hash = calloc(HASH_SIZE_FIRST, sizeof *cmap->hash);
-	if (cmap->hash == NULL)
+	if (cmap->hash == nullptr)
 		return -ENOMEM;
 	cmap->hash_size = HASH_SIZE_FIRST;
 	LIST_INIT(&cmap->polled);
@@ -40,13 +40,13 @@ hash_grow(struct cmap *cmap)
 	struct cmap_tracker *tracker;
 
 	cmap->hash = calloc(2 * old_size, sizeof *cmap->hash);
-	if (cmap->hash == NULL) {
+	if (cmap->hash == nullptr) {
 		cmap->hash = old;	/* the old table still works, but more slowly */
 		return;
 	}
 	cmap->hash_size = 2 * old_size;
 	for (size_t i = 0; i < old_size; i++)
-		while ((tracker = LIST_FIRST(&old[i])) != NULL) {
+		while ((tracker = LIST_FIRST(&old[i])) != nullptr) {
 			LIST_REMOVE(tracker, same_hash);
 			LIST_INSERT_HEAD(hash_slot(cmap, tracker->id), tracker, same_hash);
 		}
@@ -61,7 +61,7 @@ tracker_find(const struct cmap *cmap, uint64_t id)
 	LIST_FOREACH(tracker, hash_slot(cmap, id), same_hash)
 		if (tracker->id == id)
 			return tracker;
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -70,7 +70,7 @@ tracker_free(struct cmap *cmap, struct cmap_tracker *tracker)
 	(void) cmap->store->untrack(cmap->host, tracker->id);
 	LIST_REMOVE(tracker, of_client);
 	LIST_REMOVE(tracker, same_hash);
-	if (tracker->key != NULL)
+	if (tracker->key != nullptr)
 		LIST_REMOVE(tracker, polled);
 	tracker->client->tracker_count--;
 	cmap->tracker_count--;
@@ -118,7 +118,7 @@ cmap_changed(void *instance, const struct cs_store_change *change)
 	const struct cmap_tracker *tracker = tracker_find(cmap, change->track_id);
 	struct cs_value new_value = change->new_value, old_value = change->old_value;
 
-	if (tracker == NULL || !cmap_map_has(tracker->map, change->key))
+	if (tracker == nullptr || !cmap_map_has(tracker->map, change->key))
 		return;
 	if (change_send(cmap, tracker, change->event, change->key, &new_value, &old_value) !=
 	    -EMSGSIZE)
@@ -179,7 +179,7 @@ poll_begin(struct cmap *cmap, struct cmap_tracker *tracker, const char *key)
 	struct cs_value value;
 
 	tracker->key = strdup(key);
-	if (tracker->key == NULL)
+	if (tracker->key == nullptr)
 		return -ENOMEM;
 	if (cmap->store->get(cmap->host, key, &value) == 0)
 		last_keep(tracker, &value);
@@ -239,7 +239,7 @@ cmap_request_track(struct cmap *cmap, struct cmap_client *client, const struct c
 		return;
 	}
 	tracker = calloc(1, sizeof *tracker);
-	r = tracker == NULL ? -ENOMEM : tracker_begin(cmap, tracker, ask);
+	r = tracker == nullptr ? -ENOMEM : tracker_begin(cmap, tracker, ask);
 	if (r < 0) {
 		free(tracker);
 		cmap_reply_error(cmap, client->conn, cmap_error(r));
@@ -261,14 +261,14 @@ cmap_request_track(struct cmap *cmap, struct cmap_client *client, const struct c
 void
 cmap_request_untrack(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *ask)
 {
-	struct cmap_tracker *tracker = NULL;
+	struct cmap_tracker *tracker = nullptr;
 	uint64_t id;
 
 	if (ask->rest_len == sizeof id) {
 		memcpy(&id, ask->rest, sizeof id);
 		tracker = tracker_find(cmap, id);
 	}
-	if (tracker == NULL || tracker->client != client) {
+	if (tracker == nullptr || tracker->client != client) {
 		cmap_reply_error(cmap, client->conn, CS_ERR_NOT_EXIST);
 		return;
 	}

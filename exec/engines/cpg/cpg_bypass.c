@@ -67,7 +67,7 @@ has_member(const struct cpg_engine *engine, struct cpg_group_name name)
 	for (int nul = 0; nul <= 1 && name.len <= CPG_NAME_BYTES_MAX; nul++, name.len++) {
 		const struct cpg_group *group = cpg_state_group(engine->state, &name);
 
-		if (group != NULL && group->member_count > 0)
+		if (group != nullptr && group->member_count > 0)
 			return true;
 	}
 	return false;
@@ -88,7 +88,7 @@ cpg_bypass_look(const struct cpg_engine *engine)
 		engine->ops->spare_set(engine->host, nobody, 0, why);
 		return;
 	}
-	engine->ops->spare_set(engine->host, NULL, 0, NULL);
+	engine->ops->spare_set(engine->host, nullptr, 0, nullptr);
 }
 
 /* An administrator who adds a group may not know that the key replaces the default.  To leave
@@ -106,9 +106,8 @@ list_check(const struct cpg_engine *engine)
 }
 
 void
-cpg_bypass_changed(void *instance, const struct cs_store_change *change)
+cpg_bypass_changed(void *instance, const struct cs_store_change *)
 {
-	(void) change;
 	list_check(instance);
 	cpg_bypass_look(instance);
 }

@@ -42,7 +42,7 @@ cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const voi
 static bool
 is_going(const struct cpg_engine *engine, const struct cpg_local *local)
 {
-	return local->state == CPG_LEAVING || (local->client != NULL
+	return local->state == CPG_LEAVING || (local->client != nullptr
 	    && engine->ops->conn_is_closing(local->client->conn));
 }
 
@@ -55,22 +55,22 @@ local_new(struct cpg_engine *engine, struct cpg_client *client,
 	struct cpg_message message = { .type = CPG_MESSAGE_JOIN, .name = *name };
 	struct cpg_local *local;
 
-	if (other != NULL && !is_going(engine, other)
+	if (other != nullptr && !is_going(engine, other)
 	    && cpg_pid_yield(engine, client, other->client))
 		other = cpg_local_find_named(engine, client->pid, name);
-	if (other != NULL)
+	if (other != nullptr)
 		return is_going(engine, other) ? CS_ERR_TRY_AGAIN : CS_ERR_EXIST;
 	if (!cpg_local_fits(engine, name))
 		return CS_ERR_NO_RESOURCES;
 	local = calloc(1, sizeof *local);
-	if (local == NULL)
+	if (local == nullptr)
 		return CS_ERR_NO_MEMORY;
 	do {
 		local->id = ++engine->last_id;
-	} while (local->id == 0 || cpg_local_find(engine, local->id) != NULL);
+	} while (local->id == 0 || cpg_local_find(engine, local->id) != nullptr);
 	message.id = local->id;
 	message.pid = client->pid;
-	if (cpg_send(engine, &message, NULL, 0) < 0) {
+	if (cpg_send(engine, &message, nullptr, 0) < 0) {
 		free(local);
 		return CS_ERR_TRY_AGAIN;
 	}
@@ -89,7 +89,7 @@ local_join(struct cpg_engine *engine, struct cpg_client *client,
     const struct cpg_group_name *name)
 {
 	struct cpg_lane *lane = cpg_lane_of(engine, name);
-	struct cpg_wire_reply reply = { 0 };
+	struct cpg_wire_reply reply = {};
 
 	if (cpg_lane_is_full(lane)) {
 		client->join_name = *name;
@@ -110,7 +110,7 @@ depart_send(struct cpg_engine *engine, struct cpg_local *local, uint32_t reason)
 	struct cpg_message message = { .type = CPG_MESSAGE_DEPART, .id = local->id,
 	    .reason = reason };
 	const int r = cpg_lane_is_full(cpg_lane_of(engine, &local->name)) ? -EBUSY
-	    : cpg_send(engine, &message, NULL, 0);
+	    : cpg_send(engine, &message, nullptr, 0);
 
 	if (r == 0)
 		cpg_lane_charge(engine, local);
@@ -140,16 +140,16 @@ lane_flush(struct cpg_engine *engine, struct cpg_lane *lane)
 	struct cpg_client *client;
 	struct cpg_local *local;
 
-	while ((local = TAILQ_FIRST(&lane->departures)) != NULL
+	while ((local = TAILQ_FIRST(&lane->departures)) != nullptr
 	    && depart_send(engine, local, local->depart_reason) >= 0) {
 		local->depart_unsent = false;
 		TAILQ_REMOVE(&lane->departures, local, lane_link);
 	}
-	while ((client = TAILQ_FIRST(&lane->joins)) != NULL && !cpg_lane_is_full(lane)) {
+	while ((client = TAILQ_FIRST(&lane->joins)) != nullptr && !cpg_lane_is_full(lane)) {
 		const struct cpg_group_name name = client->join_name;
 
 		TAILQ_REMOVE(&lane->joins, client, lane_link);
-		client->lane = NULL;
+		client->lane = nullptr;
 		local_join(engine, client, &name);
 	}
 	engine->lanes_wait |= !TAILQ_EMPTY(&lane->departures) || !TAILQ_EMPTY(&lane->joins);
@@ -170,11 +170,11 @@ cpg_local_end(struct cpg_engine *engine, struct cpg_local *local)
 {
 	struct cpg_client *client = local->client;
 
-	cs_assert(local->group == NULL);
+	cs_assert(local->group == nullptr);
 	cpg_local_free(engine, local);
-	if (client == NULL)
+	if (client == nullptr)
 		return;
-	client->local = NULL;
+	client->local = nullptr;
 	if (client->large_waits) {
 		client->large_waits = false;
 		cpg_reply(engine, client, CS_ERR_NOT_EXIST);
@@ -193,7 +193,7 @@ cpg_conn_open(void *instance, struct cs_conn *conn)
 	struct cpg_engine *engine = instance;
 	struct cpg_client *client = calloc(1, sizeof *client);
 
-	if (client == NULL)
+	if (client == nullptr)
 		return -ENOMEM;
 	client->conn = conn;
 	cpg_pid_set(engine, client, 0);
@@ -210,13 +210,13 @@ cpg_conn_close(void *instance, struct cs_conn *conn)
 	struct cpg_client *client = engine->ops->conn_private(conn);
 
 	LIST_REMOVE(client, link);
-	if (client->lane != NULL)
+	if (client->lane != nullptr)
 		TAILQ_REMOVE(&client->lane->joins, client, lane_link);
-	if (client->local != NULL) {
-		client->local->client = NULL;
+	if (client->local != nullptr) {
+		client->local->client = nullptr;
 		local_depart(engine, client->local, CPG_REASON_PROCDOWN);
 	}
-	engine->ops->conn_private_set(conn, NULL);
+	engine->ops->conn_private_set(conn, nullptr);
 	free(client);
 	cpg_departures_flush(engine);
 }
@@ -262,7 +262,7 @@ call_join(struct cpg_engine *engine, struct cpg_client *client, const struct cpg
 
 	if (!name_get(wire, &name)) {
 		error = CS_ERR_NAME_TOO_LONG;
-	} else if (client->local == NULL) {
+	} else if (client->local == nullptr) {
 		local_join(engine, client, &name);
 		return;
 	} else if (client->local->state == CPG_LEAVING && !client->join_waits) {
@@ -284,7 +284,7 @@ call_leave(struct cpg_engine *engine, struct cpg_client *client, const struct cp
 
 	if (!name_get(wire, &name)) {
 		error = CS_ERR_NAME_TOO_LONG;
-	} else if (local == NULL || local->state == CPG_LEAVING
+	} else if (local == nullptr || local->state == CPG_LEAVING
 	    || cpg_name_compare(&local->name, &name) != 0) {
 		error = CS_ERR_NOT_EXIST;
 	} else if (cpg_lane_is_full(cpg_lane_of(engine, &name))) {
@@ -304,14 +304,14 @@ call_membership(struct cpg_engine *engine, struct cpg_client *client,
     const struct cpg_wire_name *wire)
 {
 	struct cpg_wire_members reply = { .reply.error = CS_OK };
-	const struct cpg_group *group = NULL;
+	const struct cpg_group *group = nullptr;
 	struct cpg_group_name name;
 
 	if (name_get(wire, &name))
 		group = cpg_state_group(engine->state, &name);
 	else
 		reply.reply.error = CS_ERR_NAME_TOO_LONG;
-	for (size_t i = 0; group != NULL && i < group->member_count
+	for (size_t i = 0; group != nullptr && i < group->member_count
 	    && i < CPG_WIRE_MEMBERS_MAX; i++) {
 		reply.member[i].node_id = group->members[i].node_id;
 		reply.member[i].pid = group->members[i].pid;
@@ -328,7 +328,7 @@ call_iterate(struct cpg_engine *engine, struct cpg_client *client,
 {
 	struct cpg_wire_page page = { .reply.error = CS_OK };
 	struct cpg_group_name one, name;
-	struct cpg_member after = { 0 };
+	struct cpg_member after = {};
 	struct cpg_group *group;
 	bool from_start;
 	size_t index;
@@ -345,7 +345,7 @@ call_iterate(struct cpg_engine *engine, struct cpg_client *client,
 		} else {
 			name = one;
 		}
-		while (cpg_state_after(engine->state, from_start ? NULL : &name, &after, &group,
+		while (cpg_state_after(engine->state, from_start ? nullptr : &name, &after, &group,
 		    &index)) {
 			struct cpg_wire_entry *entry = &page.entry[page.count];
 
@@ -380,7 +380,7 @@ call_large_end(struct cpg_engine *engine, struct cpg_client *client,
 	    .safe = mcast->guarantee == CPG_TYPE_SAFE };
 	struct cpg_local *local = client->local;
 
-	if (local == NULL || local->state == CPG_LEAVING) {
+	if (local == nullptr || local->state == CPG_LEAVING) {
 		cpg_reply(engine, client, CS_ERR_NOT_EXIST);
 		return;
 	}
@@ -390,7 +390,7 @@ call_large_end(struct cpg_engine *engine, struct cpg_client *client,
 	}
 	message.id = local->id;
 	/* CS_ERR_BUSY makes the library repeat this call; programs never see it. */
-	if (client->large_waits || cpg_send(engine, &message, NULL, 0) < 0) {
+	if (client->large_waits || cpg_send(engine, &message, nullptr, 0) < 0) {
 		cpg_reply(engine, client, CS_ERR_BUSY);
 		return;
 	}
@@ -411,7 +411,7 @@ request_get(const struct cs_request *request, void *to, size_t size)
 static void
 call_finalize(struct cpg_engine *engine, struct cpg_client *client)
 {
-	if (client->local != NULL)
+	if (client->local != nullptr)
 		local_depart(engine, client->local, CPG_REASON_LEAVE);
 	cpg_reply(engine, client, CS_OK);
 }
@@ -548,7 +548,7 @@ cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 	if (r < 0 || guarantee > CPG_TYPE_SAFE)
 		return -EBADMSG;
 	/* The process may have left the group after its library had checked this. */
-	if (client->local != NULL && client->local->state != CPG_LEAVING) {
+	if (client->local != nullptr && client->local->state != CPG_LEAVING) {
 		message.id = client->local->id;
 		message.safe = guarantee == CPG_TYPE_SAFE;
 		r = cpg_send(engine, &message, message.payload, message.payload_len);

@@ -22,13 +22,13 @@ sink_change(struct cpg_sink *sink, const struct cpg_change *change)
 	cpg_event_change(engine, change);
 }
 
-_Noreturn void
+[[noreturn]] void
 cpg_out_of_memory(const struct cpg_engine *engine)
 {
 	engine->ops->fail(engine->host, "no memory to apply an ordered message");
 }
 
-static void __attribute__((noreturn))
+[[noreturn]] static void
 sink_no_memory(struct cpg_sink *sink)
 {
 	cpg_out_of_memory((const struct cpg_engine *) (const void *) sink);
@@ -40,7 +40,7 @@ cpg_init(struct cs_host *host, void **ret_instance)
 	struct cpg_engine *engine = calloc(1, sizeof *engine);
 	int r;
 
-	if (engine == NULL)
+	if (engine == nullptr)
 		return -ENOMEM;
 	for (size_t i = 0; i < CPG_LANES; i++) {
 		TAILQ_INIT(&engine->lanes[i].departures);
@@ -51,7 +51,7 @@ cpg_init(struct cs_host *host, void **ret_instance)
 	engine->sink.change = sink_change;
 	engine->sink.no_memory = sink_no_memory;
 	engine->state = cpg_state_new(engine->ops->node_id(host), &engine->sink);
-	r = engine->state == NULL ? -ENOMEM : cpg_bypass_begin(engine);
+	r = engine->state == nullptr ? -ENOMEM : cpg_bypass_begin(engine);
 	if (r < 0) {
 		(void) cpg_state_free(engine->state);
 		free(engine);
@@ -70,7 +70,7 @@ cpg_exit(void *instance)
 	for (size_t i = 0; i < CPG_LOCAL_BUCKETS; i++)
 		while (!LIST_EMPTY(&engine->by_id[i]))
 			cpg_local_free(engine, LIST_FIRST(&engine->by_id[i]));
-	while ((client = LIST_FIRST(&engine->clients)) != NULL) {
+	while ((client = LIST_FIRST(&engine->clients)) != nullptr) {
 		LIST_REMOVE(client, link);
 		free(client);
 	}
@@ -91,7 +91,7 @@ is_of_ours(struct cpg_engine *engine, uint32_t node_id, uint32_t id, uint32_t pi
 	if (node_id != engine->ops->node_id(engine->host))
 		return true;
 	local = cpg_local_find(engine, id);
-	if (local != NULL && local->pid == pid && cpg_name_compare(&local->name, name) == 0)
+	if (local != nullptr && local->pid == pid && cpg_name_compare(&local->name, name) == 0)
 		return true;
 	engine->counters.refused++;
 	engine->ops->log(engine->host, LOG_ERR, "Ignored a message that came with this node's id "
@@ -120,9 +120,9 @@ deliver_join(struct cpg_engine *engine, uint32_t node_id, const struct cpg_messa
 	if (node_id != engine->ops->node_id(engine->host))
 		return;
 	local = cpg_local_find(engine, message->id);
-	if (local == NULL || local->group != NULL)
+	if (local == nullptr || local->group != nullptr)
 		return;
-	if (local->client != NULL)
+	if (local->client != nullptr)
 		engine->ops->disconnect(engine->host, local->client->conn, "its join was refused");
 	cpg_local_end(engine, local);
 }
@@ -174,7 +174,7 @@ safe_count(void *argument, const void *head, size_t len)
 	if (cpg_message_decode(head, len, &message) < 0 || !completes_safe(&message))
 		return;
 	sender = cpg_state_departed(search->state, search->node_id, message.id);
-	if (sender != NULL && !sender->is_counted)
+	if (sender != nullptr && !sender->is_counted)
 		sender->safe_count++;
 }
 
@@ -207,13 +207,14 @@ deliver_to_group(struct cpg_engine *engine, uint32_t node_id, const struct cpg_m
 	uint32_t pid;
 
 	group = cpg_state_find(engine->state, node_id, message->id, &pid);
-	sender = group == NULL ? cpg_state_departed(engine->state, node_id, message->id) : NULL;
-	if (sender != NULL && last_word_take(engine, sender, message)) {
+	sender = group == nullptr
+	    ? cpg_state_departed(engine->state, node_id, message->id) : nullptr;
+	if (sender != nullptr && last_word_take(engine, sender, message)) {
 		group = cpg_state_group(engine->state, &sender->name);
 		pid = sender->pid;
-		engine->counters.last_words += group != NULL;
+		engine->counters.last_words += group != nullptr;
 	}
-	if (group == NULL) {
+	if (group == nullptr) {
 		engine->counters.orphan++;
 		return;
 	}
@@ -243,7 +244,7 @@ cpg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *
 		break;
 	case CPG_MESSAGE_MCAST:
 	case CPG_MESSAGE_PART:
-		deliver_to_group(engine, node_id, &message, NULL, 0);
+		deliver_to_group(engine, node_id, &message, nullptr, 0);
 		break;
 	case CPG_MESSAGE_JOINLIST:
 		deliver_joinlist(engine, node_id, &message);
@@ -253,13 +254,12 @@ cpg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *
 }
 
 static bool
-cpg_deliver_parts(void *instance, uint32_t node_id, uint64_t incarnation, const struct iovec *iov,
+cpg_deliver_parts(void *instance, uint32_t node_id, uint64_t, const struct iovec *iov,
     size_t iov_count)
 {
 	const size_t len = ipc_iov_len(iov, iov_count);
 	struct cpg_message message;
 
-	(void) incarnation;
 	if (iov_count - 1 > CPG_REST_MAX || len > CPG_WIRE_MESSAGE_BYTES_MAX
 	    || cpg_message_decode(iov[0].iov_base, iov[0].iov_len, &message) < 0)
 		return false;
@@ -288,13 +288,11 @@ cpg_confchg(void *instance, const struct cs_configuration *configuration)
 }
 
 static void
-cpg_sync_init(void *instance, const struct cs_configuration *transitional,
-    const struct cs_configuration *regular)
+cpg_sync_init(void *instance, const struct cs_configuration *,
+    const struct cs_configuration *)
 {
 	struct cpg_engine *engine = instance;
 
-	(void) transitional;
-	(void) regular;
 	engine->joinlist_index = 0;
 }
 
@@ -364,7 +362,7 @@ cpg_dump(void *instance)
 	    "ones cancelled",
 	    (uintmax_t) c->malformed, (uintmax_t) c->orphan, (uintmax_t) c->last_words,
 	    (uintmax_t) c->refused, (uintmax_t) c->large_void);
-	for (bool more = cpg_state_after(engine->state, NULL, &last, &group, &index); more;
+	for (bool more = cpg_state_after(engine->state, nullptr, &last, &group, &index); more;
 	    more = cpg_state_after(engine->state, &name, &last, &group, &index)) {
 		name = group->name;
 		engine->ops->log(engine->host, LOG_INFO, "Group %s has %zu members",

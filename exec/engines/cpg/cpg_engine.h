@@ -166,7 +166,7 @@ bool cpg_pid_yield(struct cpg_engine *engine, struct cpg_client *client,
 
 /* cpg_engine.c */
 /* End the daemon, because it cannot apply an ordered message that the other nodes apply. */
-_Noreturn void cpg_out_of_memory(const struct cpg_engine *engine);
+[[noreturn]] void cpg_out_of_memory(const struct cpg_engine *engine);
 
 /* cpg_events.c */
 void cpg_event_change(struct cpg_engine *engine, const struct cpg_change *change);

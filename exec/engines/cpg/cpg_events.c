@@ -17,7 +17,7 @@ event(struct cpg_engine *engine, struct cpg_client *client, enum cpg_wire_event 
 {
 	char why[96];
 
-	if (client == NULL || engine->ops->event(engine->host, client->conn, function, iov,
+	if (client == nullptr || engine->ops->event(engine->host, client->conn, function, iov,
 	    iov_count) != -EMSGSIZE)
 		return;
 	(void) snprintf(why, sizeof why, "%s of %zu bytes is more than its ring takes",
@@ -49,7 +49,7 @@ tell_change(struct cpg_engine *engine, const struct cpg_change *change)
 	struct cpg_wire_address *list = calloc(count, sizeof *list), *at = list;
 	struct iovec iov[2];
 
-	if (list == NULL)
+	if (list == nullptr)
 		cpg_out_of_memory(engine);
 	memcpy(head.name.value, group->name.value, group->name.len);
 	at = put_addresses(at, group->members, group->member_count);
@@ -58,7 +58,7 @@ tell_change(struct cpg_engine *engine, const struct cpg_change *change)
 	cs_assert(at == list + count);
 	iov[0] = ipc_iov(&head, sizeof head);
 	iov[1] = ipc_iov(list, count * sizeof *list);
-	for (struct cpg_local *local = group->locals; local != NULL; local = local->group_next)
+	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next)
 		event(engine, local->client, CPG_EVENT_CONFCHG, iov, 2);
 	free(list);
 }
@@ -68,7 +68,7 @@ attach(struct cpg_engine *engine, struct cpg_group *group, const struct cpg_memb
 {
 	struct cpg_local *local = cpg_local_find(engine, joined->id);
 
-	cs_assert(local != NULL && local->group == NULL);
+	cs_assert(local != nullptr && local->group == nullptr);
 	cpg_lane_release(engine, local);
 	local->group = group;
 	local->group_next = group->locals;
@@ -82,11 +82,11 @@ detach(struct cpg_engine *engine, struct cpg_group *group, const struct cpg_memb
 {
 	struct cpg_local *local = cpg_local_find(engine, left->id), **link = &group->locals;
 
-	cs_assert(local != NULL && local->group == group);
+	cs_assert(local != nullptr && local->group == group);
 	while (*link != local)
 		link = &(*link)->group_next;
 	*link = local->group_next;
-	local->group = NULL;
+	local->group = nullptr;
 	cpg_local_end(engine, local);
 }
 
@@ -99,16 +99,16 @@ cpg_event_change(struct cpg_engine *engine, const struct cpg_change *change)
 	for (size_t i = 0; i < change->joined_count; i++)
 		if (change->joined[i].node_id == here)
 			attach(engine, group, &change->joined[i]);
-	for (struct cpg_local *local = group->locals; local != NULL; local = local->group_next)
+	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next)
 		if (change->joined_count > 0 && local->large_open)
 			local->large_void = true;
-	if (group->locals != NULL)
+	if (group->locals != nullptr)
 		tell_change(engine, change);
 	for (size_t i = 0; i < change->joined_count; i++) {
 		struct cpg_local *local = change->joined[i].node_id == here ?
-		    cpg_local_find(engine, change->joined[i].id) : NULL;
+		    cpg_local_find(engine, change->joined[i].id) : nullptr;
 
-		if (local != NULL && local->client != NULL
+		if (local != nullptr && local->client != nullptr
 		    && (local->client->flags & CPG_WIRE_WANT_INITIAL) != 0)
 			cpg_event_totem(engine, local->client);
 	}
@@ -153,11 +153,11 @@ own_part(struct cpg_engine *engine, struct cpg_local *local, const struct cpg_me
 	local->large_open = local->large_void = false;
 	if (!good)
 		engine->counters.large_void++;
-	if (local->client == NULL || !local->client->large_waits)
+	if (local->client == nullptr || !local->client->large_waits)
 		return;
 	local->client->large_waits = false;
 	if (good)
-		event(engine, local->client, CPG_EVENT_OWN, NULL, 0);
+		event(engine, local->client, CPG_EVENT_OWN, nullptr, 0);
 	cpg_reply(engine, local->client, good ? CS_OK : CS_ERR_TRY_AGAIN);
 }
 
@@ -183,7 +183,7 @@ cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
 	iov[1] = ipc_iov(message->payload, message->payload_len);
 	for (size_t i = 0; i < rest_count; i++)
 		iov[2 + i] = rest[i];
-	for (struct cpg_local *local = group->locals; local != NULL; local = local->group_next) {
+	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next) {
 		if (function == CPG_EVENT_PART && local->id == message->id
 		    && node_id == engine->ops->node_id(engine->host))
 			own_part(engine, local, message);

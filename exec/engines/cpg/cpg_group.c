@@ -42,10 +42,10 @@ cpg_member_compare(const struct cpg_member *a, const struct cpg_member *b)
 	return (a->pid > b->pid) - (a->pid < b->pid);
 }
 
-_Noreturn void
+[[noreturn]] void
 cpg_no_memory(struct cpg_state *state)
 {
-	if (state->sink->no_memory != NULL)
+	if (state->sink->no_memory != nullptr)
 		state->sink->no_memory(state->sink);
 	cs_assert_failed("memory to apply an ordered message", __FILE__, __LINE__);
 }
@@ -61,7 +61,7 @@ cpg_grow(struct cpg_state *state, void *array, size_t *size, size_t wanted, size
 		if (ckd_mul(&grown, grown, 2))
 			cpg_no_memory(state);
 	array = reallocarray(array, grown, item_bytes);
-	if (array == NULL)
+	if (array == nullptr)
 		cpg_no_memory(state);
 	*size = grown;
 	return array;
@@ -72,9 +72,9 @@ cpg_state_new(uint32_t node_id, struct cpg_sink *sink)
 {
 	struct cpg_state *state = calloc(1, sizeof *state);
 
-	cs_assert(sink != NULL);
-	if (state == NULL)
-		return NULL;
+	cs_assert(sink != nullptr);
+	if (state == nullptr)
+		return nullptr;
 	state->node_id = node_id;
 	state->sink = sink;
 	state->phase = CPG_MOVING;	/* there is no ring yet, so no node is shared */
@@ -84,19 +84,19 @@ cpg_state_new(uint32_t node_id, struct cpg_sink *sink)
 struct cpg_state *
 cpg_state_free(struct cpg_state *state)
 {
-	if (state == NULL)
-		return NULL;
+	if (state == nullptr)
+		return nullptr;
 	for (size_t i = 0; i < CPG_GROUP_BUCKETS; i++) {
 		struct cpg_group *next;
 
-		for (struct cpg_group *group = state->groups[i]; group != NULL; group = next) {
+		for (struct cpg_group *group = state->groups[i]; group != nullptr; group = next) {
 			next = group->next;
 			free(group->members);
 			free(group);
 		}
 	}
 	for (size_t i = 0; i < CPG_PROCESS_BUCKETS; i++) {
-		for (struct cpg_process *p = state->processes[i], *next; p != NULL; p = next) {
+		for (struct cpg_process *p = state->processes[i], *next; p != nullptr; p = next) {
 			next = p->next;
 			free(p);
 		}
@@ -107,7 +107,7 @@ cpg_state_free(struct cpg_state *state)
 	free(state->round);
 	free(state->scratch);
 	free(state);
-	return NULL;
+	return nullptr;
 }
 
 /* --- tables -------------------------------------------------------------------------------- */
@@ -123,7 +123,7 @@ cpg_state_group(const struct cpg_state *state, const struct cpg_group_name *name
 {
 	struct cpg_group *group = state->groups[cpg_name_hash(name) % CPG_GROUP_BUCKETS];
 
-	while (group != NULL && cpg_name_compare(&group->name, name) != 0)
+	while (group != nullptr && cpg_name_compare(&group->name, name) != 0)
 		group = group->next;
 	return group;
 }
@@ -151,12 +151,12 @@ cpg_group_obtain(struct cpg_state *state, const struct cpg_group_name *name)
 	struct cpg_group *group = cpg_state_group(state, name);
 	size_t bucket = cpg_name_hash(name) % CPG_GROUP_BUCKETS, at;
 
-	if (group != NULL)
+	if (group != nullptr)
 		return group;
 	state->sorted = cpg_grow(state, state->sorted, &state->sorted_size, state->group_count + 1,
 	    sizeof(state->sorted[0]));
 	group = calloc(1, sizeof *group);
-	if (group == NULL)
+	if (group == nullptr)
 		cpg_no_memory(state);
 	group->name.len = name->len;
 	memcpy(group->name.value, name->value, name->len);
@@ -178,7 +178,7 @@ cpg_group_drop_if_empty(struct cpg_state *state, struct cpg_group *group)
 
 	if (group->member_count > 0)
 		return;
-	cs_assert(group->locals == NULL);
+	cs_assert(group->locals == nullptr);
 	while (*link != group)
 		link = &(*link)->next;
 	*link = group->next;
@@ -196,7 +196,7 @@ process_find(const struct cpg_state *state, uint32_t node_id, uint32_t id)
 {
 	struct cpg_process *p = state->processes[process_bucket(node_id, id)];
 
-	while (p != NULL && (p->node_id != node_id || p->id != id))
+	while (p != nullptr && (p->node_id != node_id || p->id != id))
 		p = p->next;
 	return p;
 }
@@ -206,8 +206,8 @@ cpg_state_find(const struct cpg_state *state, uint32_t node_id, uint32_t id, uin
 {
 	const struct cpg_process *p = process_find(state, node_id, id);
 
-	if (p == NULL)
-		return NULL;
+	if (p == nullptr)
+		return nullptr;
 	*ret_pid = p->pid;
 	return p->group;
 }
@@ -251,9 +251,9 @@ cpg_process_add(struct cpg_state *state, struct cpg_group *group, const struct c
 	struct cpg_process *p = calloc(1, sizeof *p);
 	bool there;
 
-	if (p == NULL)
+	if (p == nullptr)
 		cpg_no_memory(state);
-	cs_assert(process_find(state, member->node_id, member->id) == NULL);
+	cs_assert(process_find(state, member->node_id, member->id) == nullptr);
 	at = member_place(group, member, &there);
 	cs_assert(!there);
 
@@ -284,10 +284,10 @@ cpg_process_forget(struct cpg_state *state, uint32_t node_id, uint32_t id)
 {
 	struct cpg_process **link = &state->processes[process_bucket(node_id, id)], *p;
 
-	while (*link != NULL && ((*link)->node_id != node_id || (*link)->id != id))
+	while (*link != nullptr && ((*link)->node_id != node_id || (*link)->id != id))
 		link = &(*link)->next;
 	p = *link;
-	cs_assert(p != NULL);
+	cs_assert(p != nullptr);
 	*link = p->next;
 	cs_assert(state->process_count > 0);
 	state->process_count--;
@@ -320,7 +320,7 @@ cpg_shared_find(struct cpg_state *state, uint32_t node_id)
 	for (size_t i = 0; i < state->shared_count; i++)
 		if (state->shared[i].node.node_id == node_id)
 			return &state->shared[i];
-	return NULL;
+	return nullptr;
 }
 
 /* --- JOIN and DEPART ----------------------------------------------------------------------- */
@@ -334,12 +334,12 @@ cpg_state_join(struct cpg_state *state, uint32_t node_id, uint32_t id, uint32_t 
 	struct cpg_group *group = cpg_state_group(state, name);
 	struct cpg_change change;
 
-	if (node == NULL)
+	if (node == nullptr)
 		return cpg_departed_join(state, &member, name);
 	if (state->phase == CPG_SYNC)
 		return -ESTALE;
-	if (process_find(state, node_id, id) != NULL
-	    || (group != NULL && cpg_group_has(group, &member)))
+	if (process_find(state, node_id, id) != nullptr
+	    || (group != nullptr && cpg_group_has(group, &member)))
 		return -EEXIST;
 	if (node->process_count >= CPG_PROCESSES_MAX)
 		return -ENOSPC;
@@ -362,11 +362,11 @@ cpg_state_depart(struct cpg_state *state, uint32_t node_id, uint32_t id, uint32_
 	struct cpg_group *group;
 	struct cpg_change change;
 
-	if (p == NULL)
+	if (p == nullptr)
 		return -ENOENT;
 	if (state->phase == CPG_SYNC)
 		return -ESTALE;
-	cs_assert(node != NULL && node->process_count > 0);
+	cs_assert(node != nullptr && node->process_count > 0);
 	group = p->group;
 	member = (struct cpg_member) { .node_id = node_id, .pid = p->pid, .id = id,
 	    .reason = reason };
@@ -399,11 +399,11 @@ bool
 cpg_state_after(const struct cpg_state *state, const struct cpg_group_name *name,
     const struct cpg_member *after, struct cpg_group **ret_group, size_t *ret_index)
 {
-	struct cpg_group *group = name != NULL ? cpg_state_group(state, name) : NULL;
+	struct cpg_group *group = name != nullptr ? cpg_state_group(state, name) : nullptr;
 	bool there = false;
 	size_t at;
 
-	if (group != NULL) {
+	if (group != nullptr) {
 		at = member_place(group, after, &there) + there;
 		if (at < group->member_count) {
 			*ret_group = group;
@@ -411,10 +411,10 @@ cpg_state_after(const struct cpg_state *state, const struct cpg_group_name *name
 			return true;
 		}
 	}
-	at = name != NULL ? groups_up_to(state, name) : 0;
-	*ret_group = at < state->group_count ? state->sorted[at] : NULL;
+	at = name != nullptr ? groups_up_to(state, name) : 0;
+	*ret_group = at < state->group_count ? state->sorted[at] : nullptr;
 	*ret_index = 0;
-	return *ret_group != NULL;
+	return *ret_group != nullptr;
 }
 
 size_t
@@ -438,7 +438,7 @@ departed_check(const struct cpg_state *state)
 
 		cs_assert(i == 0 || (d - 1)->node_id < d->node_id
 		    || ((d - 1)->node_id == d->node_id && (d - 1)->id < d->id));
-		cs_assert(process_find(state, d->node_id, d->id) == NULL);
+		cs_assert(process_find(state, d->node_id, d->id) == nullptr);
 		for (size_t k = 0; k < state->shared_count; k++)
 			cs_assert(state->shared[k].node.node_id != d->node_id);
 	}
@@ -450,7 +450,7 @@ cpg_state_check(const struct cpg_state *state)
 	size_t members = 0;
 
 	for (size_t i = 0; i < CPG_GROUP_BUCKETS; i++) {
-		for (const struct cpg_group *group = state->groups[i]; group != NULL;
+		for (const struct cpg_group *group = state->groups[i]; group != nullptr;
 		    group = group->next) {
 			cs_assert(group->member_count > 0);			/* I1 */
 			members += group->member_count;
@@ -460,7 +460,7 @@ cpg_state_check(const struct cpg_state *state)
 				    process_find(state, m->node_id, m->id);
 
 				cs_assert(k == 0 || cpg_member_compare(m - 1, m) < 0);	/* I1 */
-				cs_assert(p != NULL && p->group == group);	/* I3 */
+				cs_assert(p != nullptr && p->group == group);	/* I3 */
 				cs_assert(p->pid == m->pid);
 			}
 		}

@@ -43,7 +43,6 @@
  */
 #ifndef ENGINES_CPG_GROUP_H
 #define ENGINES_CPG_GROUP_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -47,7 +47,7 @@ group_is_full(const struct cpg_engine *engine, const struct cpg_group_name *name
 	const uint32_t here = engine->ops->node_id(engine->host);
 	size_t count = 0;
 
-	for (size_t i = 0; group != NULL && i < group->member_count; i++)
+	for (size_t i = 0; group != nullptr && i < group->member_count; i++)
 		count += group->members[i].node_id == here;
 	return count >= CPG_GROUP_LOCALS_MAX;
 }
@@ -88,7 +88,7 @@ static size_t
 change_weight(const struct cpg_engine *engine, const struct cpg_group_name *name)
 {
 	const struct cpg_group *group = cpg_state_group(engine->state, name);
-	const uint64_t count = group == NULL ? 0 : group->member_count;
+	const uint64_t count = group == nullptr ? 0 : group->member_count;
 	const uint64_t weight = 1 + count * count / LARGE_MEMBERS / LARGE_MEMBERS;
 
 	return weight < LANE_WEIGHT ? (size_t) weight : LANE_WEIGHT;

@@ -27,7 +27,7 @@ get_name(struct buf_reader *in, struct cpg_group_name *ret_name)
 	if (len > CPG_NAME_BYTES_MAX)
 		return false;
 	value = buf_get_bytes(in, len);
-	if (value == NULL)
+	if (value == nullptr)
 		return false;
 	ret_name->len = (uint8_t) len;
 	memcpy(ret_name->value, value, len);
@@ -106,7 +106,7 @@ static int
 message_decode(const void *data, size_t len, struct cpg_message *ret_message)
 {
 	struct buf_reader in = buf_reader(data, len);
-	struct cpg_message message = { 0 };
+	struct cpg_message message = {};
 	uint8_t type = buf_get_u8(&in);
 	bool good = false;
 
@@ -183,7 +183,7 @@ cpg_joinlist_encode(const struct cpg_state *state, size_t *index, uint8_t *data,
 	buf_put_u64(&out, ring->seq);
 	buf_put_u64(&out, ring->nonce);
 	count_at = buf_put_room(&out, sizeof count);
-	cs_assert(count_at != NULL);
+	cs_assert(count_at != nullptr);
 
 	while (cpg_state_own(state, *index, &member, &name) && out.left >= 9u + name.len) {
 		buf_put_u32(&out, member.id);
@@ -202,7 +202,7 @@ bool
 cpg_joinlist_next(struct buf_reader *in, struct cpg_member *ret_member,
     struct cpg_group_name *ret_name)
 {
-	*ret_member = (struct cpg_member) { 0 };
+	*ret_member = (struct cpg_member) {};
 	if (in->left == 0)
 		return false;
 	ret_member->id = buf_get_u32(in);

@@ -29,7 +29,7 @@ proc_is_ours(void)
 	if (n <= 0)
 		return false;
 	text[n] = '\0';
-	return strtol(text, NULL, 10) == (long) getpid();
+	return strtol(text, nullptr, 10) == (long) getpid();
 }
 
 /* The line NSpid has a number for each namespace, the process's own last. */
@@ -46,9 +46,9 @@ kernel_confirms(uint32_t kernel_pid, uint32_t own_pid)
 		return false;
 	(void) snprintf(line, sizeof line, "/proc/%u/status", kernel_pid);
 	file = fopen(line, "re");
-	if (file == NULL)
+	if (file == nullptr)
 		return false;
-	while (last == 0 && fgets(line, sizeof line, file) != NULL) {
+	while (last == 0 && fgets(line, sizeof line, file) != nullptr) {
 		if (strncmp(line, "NSpid:", 6) != 0)
 			continue;
 		for (at = line + 6; *at != '\n' && *at != '\0'; at = end) {

@@ -61,7 +61,7 @@ struct cpg_state {
 };
 
 int cpg_member_compare(const struct cpg_member *a, const struct cpg_member *b);
-_Noreturn void cpg_no_memory(struct cpg_state *state);
+[[noreturn]] void cpg_no_memory(struct cpg_state *state);
 /* Return the array, or a larger copy with room for `wanted` items. */
 void *cpg_grow(struct cpg_state *state, void *array, size_t *size, size_t wanted,
     size_t item_bytes);

@@ -23,14 +23,14 @@ member_of(const struct cs_member *members, size_t count, uint32_t node_id)
 	for (size_t i = 0; i < count; i++)
 		if (members[i].node_id == node_id)
 			return &members[i];
-	return NULL;
+	return nullptr;
 }
 
 static void
 round_discard(struct cpg_state *state)
 {
 	free(state->round);
-	state->round = NULL;
+	state->round = nullptr;
 	state->round_count = state->round_size = 0;
 }
 
@@ -45,7 +45,7 @@ group_purge(struct cpg_state *state, struct cpg_group *group)
 	for (size_t i = 0; i < group->member_count; i++) {
 		const struct cpg_member *member = &group->members[i];
 
-		if (cpg_shared_find(state, member->node_id) != NULL) {
+		if (cpg_shared_find(state, member->node_id) != nullptr) {
 			group->members[kept++] = *member;
 			continue;
 		}
@@ -96,7 +96,7 @@ static void
 departed_forget(struct cpg_state *state)
 {
 	free(state->departed);
-	state->departed = NULL;
+	state->departed = nullptr;
 	state->departed_count = state->departed_size = 0;
 }
 
@@ -106,7 +106,7 @@ cpg_state_departed(const struct cpg_state *state, uint32_t node_id, uint32_t id)
 	const struct cpg_departed key = { .node_id = node_id, .id = id };
 
 	if (state->departed_count == 0)
-		return NULL;
+		return nullptr;
 	return bsearch(&key, state->departed, state->departed_count, sizeof key, departed_compare);
 }
 
@@ -123,13 +123,13 @@ cpg_departed_join(struct cpg_state *state, const struct cpg_member *member,
 	struct cpg_change go = { .group = group, .left = &one, .left_count = 1 };
 
 	if (state->phase != CPG_MOVING
-	    || member_of(state->nodes, state->node_count, member->node_id) == NULL)
+	    || member_of(state->nodes, state->node_count, member->node_id) == nullptr)
 		return -ENODEV;
-	if (cpg_state_departed(state, member->node_id, member->id) != NULL)
+	if (cpg_state_departed(state, member->node_id, member->id) != nullptr)
 		return -EEXIST;
 	if (state->departed_count >= (size_t) CPG_PROCESSES_MAX * state->node_count)
 		return -ENOSPC;
-	if (group != NULL) {
+	if (group != nullptr) {
 		cpg_process_add(state, group, &one);
 		one.reason = CPG_REASON_JOIN;
 		state->sink->change(state->sink, &come);
@@ -157,7 +157,7 @@ cpg_state_departed_counted(struct cpg_state *state, uint32_t node_id)
 void
 cpg_state_transitional(struct cpg_state *state, const struct cs_member *members, size_t count)
 {
-	struct cpg_change change = { 0 };
+	struct cpg_change change = {};
 	size_t kept = 0;
 
 	cs_assert(count <= CS_ENGINE_MEMBERS_MAX);
@@ -169,7 +169,7 @@ cpg_state_transitional(struct cpg_state *state, const struct cs_member *members,
 
 		/* Another incarnation means that the daemon was restarted, so its processes are
 		 * gone. */
-		if (member != NULL && member->incarnation == state->shared[i].node.incarnation)
+		if (member != nullptr && member->incarnation == state->shared[i].node.incarnation)
 			state->shared[kept++] = state->shared[i];
 	}
 	if (kept == state->shared_count)
@@ -179,7 +179,7 @@ cpg_state_transitional(struct cpg_state *state, const struct cs_member *members,
 	for (size_t i = 0; i < CPG_GROUP_BUCKETS; i++) {
 		struct cpg_group *next;
 
-		for (struct cpg_group *group = state->groups[i]; group != NULL; group = next) {
+		for (struct cpg_group *group = state->groups[i]; group != nullptr; group = next) {
 			next = group->next;
 			change.left_count = group_purge(state, group);
 			if (change.left_count == 0)
@@ -217,11 +217,11 @@ cpg_state_joinlist(struct cpg_state *state, const struct cs_ring_id *ring, uint3
 
 	if (state->phase != CPG_SYNC || ring->rep != state->ring.rep
 	    || ring->seq != state->ring.seq || ring->nonce != state->ring.nonce
-	    || member_of(state->nodes, state->node_count, node_id) == NULL)
+	    || member_of(state->nodes, state->node_count, node_id) == nullptr)
 		return -ESTALE;
-	if (cpg_shared_find(state, node_id) != NULL) {
+	if (cpg_shared_find(state, node_id) != nullptr) {
 		group = cpg_state_find(state, node_id, member->id, &pid);
-		return group != NULL && pid == member->pid
+		return group != nullptr && pid == member->pid
 		    && cpg_name_compare(&group->name, name) == 0 ? 0 : -EILSEQ;
 	}
 	if (state->round_count >= (size_t) CPG_PROCESSES_MAX * state->node_count)
@@ -264,7 +264,7 @@ group_welcome(struct cpg_state *state, size_t first, size_t end)
 
 		/* Ignore an entry that is wrong or double, and use the rest of the list. */
 		if (node->process_count >= CPG_PROCESSES_MAX || cpg_group_has(group, member)
-		    || cpg_state_find(state, member->node_id, member->id, &pid) != NULL)
+		    || cpg_state_find(state, member->node_id, member->id, &pid) != nullptr)
 			continue;
 		cpg_process_add(state, group, member);
 		node->process_count++;
@@ -287,7 +287,7 @@ cpg_state_activate(struct cpg_state *state)
 		const struct cpg_shared *old = cpg_shared_find(state, state->nodes[i].node_id);
 
 		shared[i] = (struct cpg_shared) { .node = state->nodes[i] };
-		if (old != NULL)
+		if (old != nullptr)
 			shared[i].process_count = old->process_count;
 	}
 	memcpy(state->shared, shared, state->node_count * sizeof(shared[0]));

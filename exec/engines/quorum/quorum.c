@@ -110,7 +110,7 @@ reply_state(const struct quorum *quorum, struct client *client, bool quorate)
 {
 	const struct quorum_wire_state state = {
 		.error = CS_OK,
-		.type = quorum->ops->quorum(quorum->host)->provider != NULL ? QUORUM_SET
+		.type = quorum->ops->quorum(quorum->host)->provider != nullptr ? QUORUM_SET
 		    : QUORUM_FREE,
 		.quorate = quorate,
 	};
@@ -271,12 +271,10 @@ quorum_confchg(void *instance, const struct cs_configuration *configuration)
 }
 
 static void
-quorum_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+quorum_deliver(void *instance, uint32_t node_id, uint64_t, const void *, size_t len)
 {
 	const struct quorum *quorum = instance;
 
-	(void) incarnation;
-	(void) data;
 	quorum->ops->log(quorum->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
 	    " is of a later version, ignoring it", len, node_id);
 }
@@ -350,7 +348,7 @@ quorum_conn_open(void *instance, struct cs_conn *conn)
 	struct quorum *quorum = instance;
 	struct client *client = calloc(1, sizeof *client);
 
-	if (client == NULL)
+	if (client == nullptr)
 		return -ENOMEM;
 	client->conn = conn;
 	LIST_INSERT_HEAD(&quorum->clients, client, link);
@@ -375,7 +373,7 @@ quorum_init(struct cs_host *host, void **ret_instance)
 {
 	struct quorum *quorum = calloc(1, sizeof *quorum);
 
-	if (quorum == NULL)
+	if (quorum == nullptr)
 		return -ENOMEM;
 	quorum->host = host;
 	quorum->ops = cs_host_ops(host);

@@ -75,7 +75,7 @@ test_init(struct cs_host *host, void **ret_instance)
 	    || strcmp(value.data, PROVIDER) != 0)
 		return -ENOTSUP;
 	test = calloc(1, sizeof *test);
-	if (test == NULL)
+	if (test == nullptr)
 		return -ENOMEM;
 	test->host = host;
 	test->ops = ops;
@@ -113,36 +113,24 @@ test_confchg(void *instance, const struct cs_configuration *configuration)
 /* --- it has neither messages nor clients --- */
 
 static void
-test_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+test_deliver(void *, uint32_t, uint64_t, const void *, size_t)
 {
-	(void) instance;
-	(void) node_id;
-	(void) incarnation;
-	(void) data;
-	(void) len;
 }
 
 static int
-test_conn_open(void *instance, struct cs_conn *conn)
+test_conn_open(void *, struct cs_conn *)
 {
-	(void) instance;
-	(void) conn;
 	return -EACCES;
 }
 
 static void
-test_conn_close(void *instance, struct cs_conn *conn)
+test_conn_close(void *, struct cs_conn *)
 {
-	(void) instance;
-	(void) conn;
 }
 
 static void
-test_request(void *instance, struct cs_conn *conn, const struct cs_request *request)
+test_request(void *, struct cs_conn *, const struct cs_request *)
 {
-	(void) instance;
-	(void) conn;
-	(void) request;
 }
 
 __attribute__((visibility("default"))) extern const struct cs_engine cs_engine_descriptor;

@@ -60,7 +60,7 @@ key_set(const struct sam *sam, uint32_t pid, const char *name, uint32_t type, co
 
 	(void) snprintf(key, sizeof key, PREFIX "%u.%s", pid, name);
 	/* If memory is short, the key is missing or outdated, and supervision goes on. */
-	(void) sam->store->set(sam->host, NULL, key, &value);
+	(void) sam->store->set(sam->host, nullptr, key, &value);
 }
 
 static void
@@ -123,7 +123,7 @@ keys_remove(const struct sam *sam, uint32_t pid)
 
 	for (size_t i = 0; i < sizeof key_names / sizeof key_names[0]; i++) {
 		(void) snprintf(key, sizeof key, PREFIX "%u.%s", pid, key_names[i]);
-		(void) sam->store->remove(sam->host, NULL, key);
+		(void) sam->store->remove(sam->host, nullptr, key);
 	}
 }
 
@@ -170,7 +170,7 @@ sam_conn_open(void *instance, struct cs_conn *conn)
 	struct sam *sam = instance;
 	struct supervisor *supervisor = calloc(1, sizeof *supervisor);
 
-	if (supervisor == NULL)
+	if (supervisor == nullptr)
 		return -ENOMEM;
 	supervisor->conn = conn;
 	LIST_INSERT_HEAD(&sam->supervisors, supervisor, link);
@@ -208,7 +208,7 @@ sam_conn_close(void *instance, struct cs_conn *conn)
 	}
 	keys_end(sam, supervisor);
 	LIST_REMOVE(supervisor, link);
-	sam->ops->conn_private_set(conn, NULL);
+	sam->ops->conn_private_set(conn, nullptr);
 	free(supervisor);
 }
 
@@ -329,12 +329,11 @@ sam_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 }
 
 static void
-sam_request(void *instance, struct cs_conn *conn, const struct cs_request *request)
+sam_request(void *instance, struct cs_conn *conn, const struct cs_request *)
 {
 	const struct { uint32_t error, zero; } reply = { .error = CS_ERR_NOT_SUPPORTED };
 	struct sam *sam = instance;
 
-	(void) request;
 	sam->ops->reply(sam->host, conn, &reply, sizeof reply);
 }
 
@@ -351,9 +350,8 @@ sam_quorum(void *instance, const struct cs_quorum *quorum)
 }
 
 static void
-sam_timeout_changed(void *instance, const struct cs_store_change *change)
+sam_timeout_changed(void *instance, const struct cs_store_change *)
 {
-	(void) change;
 	quorum_tell_all(instance);
 }
 
@@ -374,7 +372,7 @@ sam_init(struct cs_host *host, void **ret_instance)
 	struct sam *sam = calloc(1, sizeof *sam);
 	int r;
 
-	if (sam == NULL)
+	if (sam == nullptr)
 		return -ENOMEM;
 	sam->host = host;
 	sam->ops = cs_host_ops(host);
@@ -406,20 +404,14 @@ sam_exit(void *instance)
 }
 
 static void
-sam_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+sam_deliver(void *instance, uint32_t, uint64_t, const void *, size_t)
 {
 	(void) instance;		/* this engine multicasts nothing */
-	(void) node_id;
-	(void) incarnation;
-	(void) data;
-	(void) len;
 }
 
 static void
-sam_confchg(void *instance, const struct cs_configuration *configuration)
+sam_confchg(void *, const struct cs_configuration *)
 {
-	(void) instance;
-	(void) configuration;
 }
 
 __attribute__((visibility("default"))) extern const struct cs_engine cs_engine_descriptor;

@@ -38,7 +38,7 @@ vq_own_flags(const struct vq *vq)
 	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
 	    | (vq->outdated ? VQ_INFO_BOUND | VQ_INFO_OUTDATED : 0)
 	    | (vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
-	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
+	    | (device->client != nullptr ? VQ_INFO_DEVICE : 0)
 	    | (device->alive ? VQ_INFO_DEVICE_ALIVE : 0)
 	    | (vq_device_votes(vq) ? VQ_INFO_DEVICE_VOTES : 0)
 	    | (device->master_wins ? VQ_INFO_MASTER_WINS : 0);
@@ -85,7 +85,7 @@ static void
 spare_tell(const struct vq *vq)
 {
 	const size_t step = vq->ring.count / 4 + 1;
-	uint32_t node_id[VQ_NODES_MAX] = { 0 };
+	uint32_t node_id[VQ_NODES_MAX] = {};
 	size_t count = 0;
 	bool all = false;
 
@@ -123,11 +123,10 @@ vq_compute(struct vq *vq)
 }
 
 static void
-vq_quorum(void *instance, const struct cs_quorum *quorum)
+vq_quorum(void *instance, const struct cs_quorum *)
 {
 	struct vq *vq = instance;
 
-	(void) quorum;
 	vq_event_quorum(vq, vq->news);
 	if (!vq->news)
 		return;
@@ -191,14 +190,13 @@ deliver_cancel(struct vq *vq)
 }
 
 static void
-vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+vq_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_t len)
 {
 	struct vq *vq = instance;
 	struct vq_node *node = vq_node_find(vq, node_id);
 	struct vq_message message;
 
-	(void) incarnation;
-	if (node == NULL)
+	if (node == nullptr)
 		return;
 	if (vq_message_decode(data, len, &message) < 0) {
 		vq->ops->log(vq->host, LOG_WARNING, "Ignored a message of %zu bytes from node %u, "
@@ -305,7 +303,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 	struct vq *vq = calloc(1, sizeof *vq);
 	int r;
 
-	if (vq == NULL)
+	if (vq == nullptr)
 		return -ENOMEM;
 	vq->host = host;
 	vq->ops = cs_host_ops(host);

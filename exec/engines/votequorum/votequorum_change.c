@@ -202,9 +202,9 @@ vq_requester_end(struct vq *vq, cs_error_t error)
 {
 	struct vq_client *client = vq->requester;
 
-	vq->requester = NULL;
+	vq->requester = nullptr;
 	vq->timer[VQ_TIMER_REQUEST] = 0;
-	if (client != NULL)
+	if (client != nullptr)
 		vq_reply(vq, client, error);
 }
 
@@ -212,7 +212,7 @@ vq_requester_end(struct vq *vq, cs_error_t error)
 static bool
 requester_begin(struct vq *vq, struct vq_client *client, int r)
 {
-	if (!vq->active || vq->requester != NULL || vq->proposing)
+	if (!vq->active || vq->requester != nullptr || vq->proposing)
 		r = -EAGAIN;
 	r = unless_refused(vq, r);
 	if (r < 0) {

@@ -24,13 +24,13 @@ vq_check(const struct vq *vq)
 
 	cs_assert(is_ascending(&record->current) && is_ascending(&record->next));	/* Q1 */
 	cs_assert(!vq->active || (told->ring.seq == vq->ring_id.seq			/* Q2 */
-	    && vq_member_find(&vq->ring, vq->own_id) != NULL));
+	    && vq_member_find(&vq->ring, vq->own_id) != nullptr));
 	cs_assert(!told->quorate || (vq->result.lack == VQ_LACK_NOTHING			/* Q3 */
 	    && !vq->refused && told->until_ns != 0));
 	cs_assert(!told->quorate || !vq->outdated					/* Q10 */
 	    || (vq_member_find(&vq->ring, vq->own_id)->flags & VQ_INFO_BOUND) != 0);
 	cs_assert(vq->doubt_ns == 0 || told->until_ns <= vq->doubt_ns);			/* Q4 */
 	cs_assert(vq->vote_ns == 0 || vq->lapsed_seq != vq->ring_id.seq);		/* Q5 */
-	cs_assert(!vq->device.votes || (vq->device.alive && vq->device.client != NULL	/* Q6 */
-	    && vq->device.expire_ns != 0));
+	cs_assert(!vq->device.votes						/* Q6 */
+	    || (vq->device.alive && vq->device.client != nullptr && vq->device.expire_ns != 0));
 }

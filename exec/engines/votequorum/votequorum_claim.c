@@ -13,7 +13,7 @@
 #define PAUSE_NS	(500 * MS_NS)	/* after an attempt, beside twice its duration */
 #define CLAIM_READS	8u		/* A claim has six requests, and writes take longer. */
 
-_Static_assert(WITNESS_DATA_BYTES == CS_BLOCK_DATA_BYTES && WITNESS_BLOCK_BYTES == CS_BLOCK_BYTES
+static_assert(WITNESS_DATA_BYTES == CS_BLOCK_DATA_BYTES && WITNESS_BLOCK_BYTES == CS_BLOCK_BYTES
     && WITNESS_BLOCKS(WITNESS_NODES_MAX) <= CS_BLOCKS_MAX, "one request reads a witness");
 
 static void request_done(void *instance, int error, const void *data);
@@ -28,7 +28,7 @@ vq_claim_use(struct vq *vq, bool uses)
 	    && (!uses || strcmp(claim->path, vq->witness.path) == 0))
 		return;
 	if (claim->head.id != 0)
-		(void) vq->ops->blocks(vq->host, NULL);
+		(void) vq->ops->blocks(vq->host, nullptr);
 	*claim = (struct vq_claim) { .known = claim->known, .unstored = claim->unstored };
 	vq->witness.ready_ns = vq->witness.won_ns = 0;
 	vq->witness.won = vq->witness.lost = false;
@@ -90,7 +90,7 @@ static void
 request(struct vq *vq, enum vq_step step)
 {
 	struct vq_claim *claim = &vq->claim;
-	struct cs_blocks blocks = { .path = step == VQ_STEP_READ ? claim->path : NULL,
+	struct cs_blocks blocks = { .path = step == VQ_STEP_READ ? claim->path : nullptr,
 	    .count = WITNESS_BLOCKS(claim->head.count), .done = request_done };
 	uint8_t data[WITNESS_DATA_BYTES];
 	int r;

@@ -19,7 +19,7 @@ vq_conn_open(void *instance, struct cs_conn *conn)
 	struct vq *vq = instance;
 	struct vq_client *client = calloc(1, sizeof *client);
 
-	if (client == NULL)
+	if (client == nullptr)
 		return -ENOMEM;
 	client->conn = conn;
 	LIST_INSERT_HEAD(&vq->clients, client, link);
@@ -34,9 +34,9 @@ vq_conn_close(void *instance, struct cs_conn *conn)
 	struct vq_client *client = vq->ops->conn_private(conn);
 
 	LIST_REMOVE(client, link);
-	vq->ops->conn_private_set(conn, NULL);
+	vq->ops->conn_private_set(conn, nullptr);
 	if (vq->requester == client)
-		vq->requester = NULL;
+		vq->requester = nullptr;
 	vq_device_close(vq, client);
 	free(client);
 }
@@ -66,9 +66,9 @@ event_send(struct vq *vq, struct vq_client *only, uint32_t function, uint64_t *c
 	struct vq_client *client;
 
 	LIST_FOREACH(client, &vq->clients, link) {
-		if (only != NULL ? only != client : !client->tracks)
+		if (only != nullptr ? only != client : !client->tracks)
 			continue;
-		*context = only != NULL && client->awaits_state ? client->state_context
+		*context = only != nullptr && client->awaits_state ? client->state_context
 		    : client->context;
 		(void) vq->ops->event(vq->host, client->conn, function, iov, 2);
 	}
@@ -94,7 +94,7 @@ node_is_shown(const struct vq *vq, const struct vq_node *node)
 {
 	const bool is_gone = node->removed && node->state == VOTEQUORUM_NODESTATE_DEAD;
 
-	return !is_gone || vq_voter_find(vq->result.voters, node->node_id) != NULL;
+	return !is_gone || vq_voter_find(vq->result.voters, node->node_id) != nullptr;
 }
 
 static void
@@ -129,7 +129,7 @@ vq_event_expected(struct vq *vq)
 {
 	struct vq_wire_expected head = { .expected_votes = vq->result.expected_votes };
 
-	event_send(vq, NULL, VQ_EVENT_EXPECTED, &head.context, &head, sizeof head, NULL, 0);
+	event_send(vq, nullptr, VQ_EVENT_EXPECTED, &head.context, &head, sizeof head, nullptr, 0);
 }
 
 /* --- calls --- */
@@ -198,7 +198,7 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 	    : ask->node_id);
 	struct vq_wire_info info = { .reply.error = CS_OK };
 
-	if (node == NULL || !node_is_shown(vq, node)) {
+	if (node == nullptr || !node_is_shown(vq, node)) {
 		vq_reply(vq, client, CS_ERR_NOT_EXIST);
 		return;
 	}

@@ -21,7 +21,7 @@
 static bool
 is_registered_as(const struct vq_device *device, const char *name)
 {
-	return device->client != NULL && strcmp(device->name, name) == 0;
+	return device->client != nullptr && strcmp(device->name, name) == 0;
 }
 
 /* Announce the device's state; during a synchronisation vq_sync_process() does that. */
@@ -35,7 +35,7 @@ state_changed(struct vq *vq)
 static void
 device_end(struct vq *vq)
 {
-	vq->device = (struct vq_device) { .client = NULL };
+	vq->device = (struct vq_device) { .client = nullptr };
 	state_changed(vq);
 }
 
@@ -46,7 +46,7 @@ device_register(struct vq *vq, struct vq_client *client, const char *name)
 {
 	struct vq_device *device = &vq->device;
 
-	if (device->client != NULL && !is_registered_as(device, name))
+	if (device->client != nullptr && !is_registered_as(device, name))
 		return CS_ERR_EXIST;
 	client->was_device = true;
 	client->was_removed = false;
@@ -100,7 +100,7 @@ vq_device_request(struct vq *vq, struct vq_client *client, uint32_t function,
 		error = CS_ERR_ACCESS;
 	else if (function == VQ_CALL_DEVICE_REGISTER)
 		error = device_register(vq, client, ask->name);
-	else if (device->client == NULL || (client->was_device && device->client != client))
+	else if (device->client == nullptr || (client->was_device && device->client != client))
 		error = CS_ERR_NOT_EXIST;
 	else if (!is_registered_as(device, ask->name))
 		error = CS_ERR_INVALID_PARAM;
@@ -132,7 +132,7 @@ vq_device_close(struct vq *vq, const struct vq_client *client)
 void
 vq_device_remove(struct vq *vq)
 {
-	if (vq->device.client == NULL)
+	if (vq->device.client == nullptr)
 		return;
 	vq->device.client->was_removed = true;
 	vq->ops->log(vq->host, LOG_NOTICE, "The quorum device %s does not vote any more, because "
@@ -298,11 +298,11 @@ ring_renew(struct vq *vq)
 	const struct cs_value yes = { CS_VALUE_STRING, "yes", sizeof "yes" };
 
 	if (vq->renewed_seq == vq->ring_id.seq
-	    || (vq->active && vq_holds(&vq->ring, NULL, /* device= */ false)))
+	    || (vq->active && vq_holds(&vq->ring, nullptr, /* device= */ false)))
 		return;
 	vq->ops->log(vq->host, LOG_WARNING, "The vote of the quorum device has expired, because "
 	    "this node or its ring stood still. It is asked for again in a new ring.");
-	if (vq->store->set(vq->host, NULL, "runtime.force_gather", &yes) == 0)
+	if (vq->store->set(vq->host, nullptr, "runtime.force_gather", &yes) == 0)
 		vq->renewed_seq = vq->ring_id.seq;
 }
 

@@ -45,7 +45,7 @@ node_find(const struct vq_future *f, uint32_t id)
 		if (f->node[i]->id == id)
 			return f->node[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static struct node *
@@ -55,8 +55,8 @@ node_add(struct vq_future *f, uint32_t id)
 	size_t at;
 
 	cs_assert(f->node_count < KNOWN_MAX);
-	if (node == NULL)
-		return NULL;
+	if (node == nullptr)
+		return nullptr;
 	node->id = id;
 	for (at = f->node_count++; at > 0 && f->node[at - 1]->id > id; at--)
 		f->node[at] = f->node[at - 1];
@@ -72,22 +72,22 @@ proposer_of(const struct vq_future *f)
 		if (f->node[i]->runs)
 			return f->node[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The node whose result is predicted: the asked one while it runs. */
 static struct node *
 observer_of(const struct vq_future *f)
 {
-	struct node *asked = f->present != NULL ? node_find(f, f->present->own_id) : NULL;
+	struct node *asked = f->present != nullptr ? node_find(f, f->present->own_id) : nullptr;
 
-	return asked != NULL && asked->runs ? asked : proposer_of(f);
+	return asked != nullptr && asked->runs ? asked : proposer_of(f);
 }
 
 static const struct vq_record *
 record_of(const struct vq_future *f, const struct node *node)
 {
-	return vq_member_find(&f->ring, node->id) != NULL ? &f->ring.record : &node->start;
+	return vq_member_find(&f->ring, node->id) != nullptr ? &f->ring.record : &node->start;
 }
 
 /* The stale file of a running node when it learns of these voters. */
@@ -96,11 +96,11 @@ stale_file_of(const struct vq_future *f, const struct node *node, const struct v
 {
 	const struct vq_member *member = vq_member_find(&f->ring, node->id);
 	const struct vq_record *record = record_of(f, node);
-	const uint32_t flags = member != NULL ? member->flags : node->flags;
+	const uint32_t flags = member != nullptr ? member->flags : node->flags;
 	const uint64_t file = node->settings.file.file;
 
 	return vq_file_is_stale(file, node->stale_file == file,
-	    (flags & VQ_INFO_REMEMBERS) != 0 ? &record->current : NULL, voters) ? file : 0;
+	    (flags & VQ_INFO_REMEMBERS) != 0 ? &record->current : nullptr, voters) ? file : 0;
 }
 
 static void
@@ -189,7 +189,7 @@ vq_future_settle(struct vq_future *f)
 	const struct node *proposer = proposer_of(f);
 	struct vq_voters next;
 
-	if (proposer == NULL)
+	if (proposer == nullptr)
 		return;
 	f->settings = observer_of(f)->settings;
 	compute(f);
@@ -212,10 +212,10 @@ info_announce(struct vq_future *f, struct vq_offers *offers, const struct node *
 
 	info->record = *record_of(f, node);
 	/* Only the members of the old ring have raised votes, so it does not matter who serves. */
-	info->flags = (member != NULL ? member->flags : node->flags) & ~VQ_INFO_SERVES;
+	info->flags = (member != nullptr ? member->flags : node->flags) & ~VQ_INFO_SERVES;
 	info->votes = node->votes;
 	vq_voters_complete(&info->record.current, file, known);
-	vq_ring_info(&f->forming, offers, node->id, info)->removed = member != NULL
+	vq_ring_info(&f->forming, offers, node->id, info)->removed = member != nullptr
 	    && member->removed;
 }
 
@@ -226,7 +226,7 @@ sets_announce(struct vq_future *f, struct vq_offers *offers, const struct node *
 	const struct vq_member *member = vq_member_find(&f->ring, node->id);
 
 	sets->record = *record_of(f, node);
-	sets->expected_votes = member != NULL && !is_lowered ? member->raised_votes : 0;
+	sets->expected_votes = member != nullptr && !is_lowered ? member->raised_votes : 0;
 	sets->file = node->settings.file;
 	sets->stale = node->stale_file == sets->file.file;
 	sets->ended = node->ended;
@@ -243,7 +243,7 @@ ring_form(struct vq_future *f)
 	bool is_lowered;
 
 	f->forming = (struct vq_ring) { .record = f->ring.record };
-	if (observer == NULL)
+	if (observer == nullptr)
 		return;
 	for (size_t i = 0; i < f->node_count; i++) {
 		if (f->node[i]->runs)
@@ -288,7 +288,7 @@ static void
 nodes_leave(struct vq_future *f, const struct vq_voters *nodes)
 {
 	for (size_t i = 0; i < f->ring.count; i++)
-		f->member[i]->runs = vq_voter_find(nodes, f->member[i]->id) == NULL;
+		f->member[i]->runs = vq_voter_find(nodes, f->member[i]->id) == nullptr;
 	for (size_t i = 0; i < f->ring.count; i++) {
 		const struct node *node = f->member[i];
 		const bool says_so = (node->settings.file.flags & VQ_DOWNSCALES) != 0;
@@ -310,7 +310,8 @@ disk_assume(const struct vq_future *f, const struct vq_plan_step *step, struct n
 	if (step->action == VQ_DO_RESUME) {
 		node->disk.has_settings = true;
 		node->disk.record.current = step->settings.file;
-	} else if (f->present != NULL && vq_voter_find(&f->present->storing, node->id) != NULL) {
+	} else if (f->present != nullptr
+	    && vq_voter_find(&f->present->storing, node->id) != nullptr) {
 		node->disk = f->present->stored;
 	}
 }
@@ -343,11 +344,11 @@ nodes_join(struct vq_future *f, const struct vq_plan_step *step)
 	for (size_t i = 0; i < step->nodes.count; i++) {
 		struct node *node = node_find(f, step->nodes.voter[i].node_id);
 
-		if (node == NULL) {
+		if (node == nullptr) {
 			if (f->node_count == KNOWN_MAX)
 				return -E2BIG;
 			node = node_add(f, step->nodes.voter[i].node_id);
-			if (node == NULL)
+			if (node == nullptr)
 				return -ENOMEM;
 			disk_assume(f, step, node);
 		}
@@ -379,7 +380,7 @@ static void
 file_load(struct vq_future *f, const struct vq_plan_step *step)
 {
 	const struct node *proposer = proposer_of(f);
-	const bool keeps_votes = proposer != NULL
+	const bool keeps_votes = proposer != nullptr
 	    && vq_reload_keeps_votes(&proposer->settings, &step->settings, proposer->id);
 	struct vq_voters deleted = { .count = 0 };
 	bool keys_used = false;
@@ -426,8 +427,8 @@ result_of(const struct vq_future *f, const struct vq_ring *ring)
 {
 	const struct node *observer = observer_of(f);
 	struct vq_result result = vq_decide(ring);
-	const bool has_leases = observer != NULL && (vq_knows_device(ring, &observer->settings)
-	    || vq_holds(ring, NULL, /* device= */ false));
+	const bool has_leases = observer != nullptr && (vq_knows_device(ring, &observer->settings)
+	    || vq_holds(ring, nullptr, /* device= */ false));
 
 	if (!has_leases)
 		result.lack = VQ_LACK_VOTES;
@@ -453,7 +454,8 @@ vq_future_survives(struct vq_future *f, const bool failed[VQ_NODES_MAX])
 
 	for (size_t i = 0; i < f->ring.count; i++) {
 		f->member[i]->runs = !failed[i];
-		is_able |= !failed[i] && vq_voter_find(&f->present->able, f->member[i]->id) != NULL;
+		is_able |= !failed[i]
+		    && vq_voter_find(&f->present->able, f->member[i]->id) != nullptr;
 	}
 	ring_form(f);
 	f->forming.witness_file = is_able ? witness_file_of(&f->forming, &f->settings) : 0;
@@ -492,12 +494,12 @@ vq_future_new(const struct vq_present *present, uint32_t help)
 {
 	struct vq_future *f = calloc(1, sizeof *f);
 
-	if (f == NULL)
-		return NULL;
+	if (f == nullptr)
+		return nullptr;
 	f->present = present;
 	f->help = help;
 	f->device_flags = VQ_INFO_DEVICE_VOTES;
-	if (present == NULL)
+	if (present == nullptr)
 		return f;
 	f->ring = *present->ring;
 	f->settings = *present->settings;
@@ -506,9 +508,9 @@ vq_future_new(const struct vq_present *present, uint32_t help)
 		struct vq_member *member = &f->ring.member[i];
 
 		f->member[i] = node_add(f, member->node_id);
-		if (f->member[i] == NULL) {
+		if (f->member[i] == nullptr) {
 			vq_future_free(f);
-			return NULL;
+			return nullptr;
 		}
 		f->device_flags |= member->flags & DEVICE_FLAGS;
 		member->flags = vq_flags_unbound(member->flags);

@@ -12,7 +12,7 @@ vq_member_find(const struct vq_ring *ring, uint32_t node_id)
 		if (ring->member[i].node_id == node_id)
 			return &ring->member[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool
@@ -52,13 +52,13 @@ vq_file_common(const struct vq_ring *ring)
 		if (is_only_file(ring, &ring->file[i]))
 			return &ring->file[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool
 vq_is_proposal(const struct vq_ring *ring, const struct vq_voters *file)
 {
-	return file != NULL && file->file != ring->record.current.file;
+	return file != nullptr && file->file != ring->record.current.file;
 }
 
 /* When the whole cluster starts, nodes that were removed from the voters are likely to start too,
@@ -67,7 +67,7 @@ const struct vq_voters *
 vq_voters_awaited(const struct vq_ring *ring)
 {
 	const struct vq_voters *file = vq_file_common(ring);
-	const bool may_list_more = file != NULL && file->count > 0
+	const bool may_list_more = file != nullptr && file->count > 0
 	    && (file->flags & VQ_SHRINKS) != 0;
 
 	return vq_is_proposal(ring, file) || may_list_more ? file : &ring->record.current;

@@ -12,7 +12,7 @@
 #define MAGIC_HEIRS	UINT64_C(0x3130305352494548)	/* "HEIRS001" */
 #define RUN_SHIFT	24u
 
-_Static_assert(VQ_NODE_VOTES_MAX >> RUN_SHIFT == 0 && VQ_NODES_MAX <= 256, "a run fits a byte");
+static_assert(VQ_NODE_VOTES_MAX >> RUN_SHIFT == 0 && VQ_NODES_MAX <= 256, "a run fits a byte");
 
 static void
 put_voters(struct buf_writer *out, const struct vq_voters *voters, bool runs)

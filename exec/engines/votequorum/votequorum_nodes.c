@@ -17,7 +17,7 @@ vq_node_find(struct vq *vq, uint32_t node_id)
 		if (vq->node[i].node_id == node_id)
 			return &vq->node[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* The table has room for all members of a ring, and for as many others as fit. */
@@ -39,7 +39,7 @@ vq_node_obtain(struct vq *vq, uint32_t node_id)
 	struct vq_node *node = vq_node_find(vq, node_id);
 	size_t at;
 
-	if (node != NULL)
+	if (node != nullptr)
 		return node;
 	if (vq->node_count == VQ_NODES_MAX)
 		absent_forget(vq);
@@ -83,7 +83,7 @@ node_depart(struct vq *vq, struct vq_node *node)
 {
 	const struct vq_member *member = vq_member_find(&vq->ring, node->node_id);
 
-	if (member != NULL)
+	if (member != nullptr)
 		node->has_stored = (member->flags & VQ_INFO_REMEMBERS) != 0;
 	if ((node->flags & VQ_INFO_DEVICE_VOTES) != 0
 	    && !vq->ops->has_ended(vq->host, node->node_id))
@@ -137,7 +137,7 @@ vq_nodes_ended_note(struct vq *vq, uint32_t member_id, const struct vq_voters *e
 	for (size_t i = 0; i < vq->node_count; i++) {
 		const struct vq_voter *voter = vq_voter_find(ended, vq->node[i].node_id);
 
-		if (voter != NULL)
+		if (voter != nullptr)
 			vq->node[i].end_seen[place] = voter->votes > 0 ? 2 : 1;
 	}
 }
@@ -148,7 +148,7 @@ vq_votes_of(const struct vq *vq, const struct vq_node *node)
 	const struct vq_voters *voters = vq->result.voters;
 	const struct vq_voter *voter = vq_voter_find(voters, node->node_id);
 
-	if (voter != NULL)
+	if (voter != nullptr)
 		return voter->votes;
 	/* After a change, only the voters count.  But corosync-qdevice ends when it sees a node
 	 * without a vote. */

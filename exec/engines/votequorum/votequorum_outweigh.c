@@ -47,7 +47,7 @@ survivors_suffice(const struct vq_side *side, const struct vq_voters *voters)
 	for (size_t i = 0; i < ring->count; i++) {
 		const struct vq_member *member = &ring->member[i];
 		const bool is_new = voters->count > 0
-		    && vq_voter_find(voters, member->node_id) == NULL;
+		    && vq_voter_find(voters, member->node_id) == nullptr;
 
 		out[i] = is_new || !vq_member_counts(side, member, /* needs_disk= */ false);
 	}
@@ -62,8 +62,8 @@ is_off(const struct vq_side *side, const struct balance *balance, uint32_t node_
 
 	if (!has_new_target(side))
 		return false;
-	is_deleted = side->target->count > 0 && vq_voter_find(side->target, node_id) == NULL;
-	has_stopped = vq_voter_find(&side->ring->ended, node_id) != NULL;
+	is_deleted = side->target->count > 0 && vq_voter_find(side->target, node_id) == nullptr;
+	has_stopped = vq_voter_find(&side->ring->ended, node_id) != nullptr;
 	return is_deleted || (has_stopped && balance->stopped_are_off);
 }
 
@@ -74,7 +74,7 @@ rest_add(struct rest *rest, const struct vq_ring *ring, const struct vq_voters *
     const struct vq_voter *voter, bool off)
 {
 	const struct vq_voter *ended = vq_voter_find(&ring->ended, voter->node_id);
-	const bool has_left = ended != NULL && ended->votes > 0;
+	const bool has_left = ended != nullptr && ended->votes > 0;
 
 	rest->votes += voter->votes;
 	rest->live_votes += off ? 0 : voter->votes;
@@ -91,8 +91,9 @@ listed_weigh(struct balance *balance, const struct vq_side *side, const struct v
 	for (size_t i = 0; i < voters->count; i++) {
 		const struct vq_voter *voter = &voters->voter[i];
 		const struct vq_member *member = vq_member_find(side->ring, voter->node_id);
-		const bool is_ours = member != NULL && vq_member_counts(side, member, needs_disk);
-		const bool off = member == NULL && is_off(side, balance, voter->node_id);
+		const bool is_ours = member != nullptr
+		    && vq_member_counts(side, member, needs_disk);
+		const bool off = member == nullptr && is_off(side, balance, voter->node_id);
 
 		if (!lowest_is_found && !off && voter->votes > 0) {
 			balance->has_lowest_id = is_ours;
@@ -100,7 +101,7 @@ listed_weigh(struct balance *balance, const struct vq_side *side, const struct v
 		}
 		if (!is_ours)
 			rest_add(&balance->rest, side->ring, voters, voter, off);
-		balance->rest.has_live_node |= member == NULL && !off;
+		balance->rest.has_live_node |= member == nullptr && !off;
 	}
 }
 
@@ -180,7 +181,7 @@ tie_decide(const struct vq_side *side, const struct vq_voters *voters,
 {
 	const struct rest *rest = &balance->rest;
 	const bool some_are_off = rest->live_votes < rest->votes;
-	const bool targets_base_file = side->target != NULL && !has_new_target(side);
+	const bool targets_base_file = side->target != nullptr && !has_new_target(side);
 
 	/* R12: The other half keeps the vote of a witness, even after the witness was deleted. */
 	if (vq_is_witnessed(voters))
@@ -215,7 +216,7 @@ vq_outweigh_decide(const struct vq_side *side, const struct vq_voters *voters)
 	const struct balance balance = balance_make(side, voters);
 	const struct rest *rest = &balance.rest;
 	const uint32_t theirs = rest->live_votes + balance.device_against;
-	const bool retires_set = side->target != NULL || side->changes_voters
+	const bool retires_set = side->target != nullptr || side->changes_voters
 	    || downscales(side, voters, rest);
 
 	/* R7: A ring needs quorum in a set, unless it is about to retire that set. */

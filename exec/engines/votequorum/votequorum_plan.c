@@ -73,13 +73,13 @@ step_read(const char **at, struct vq_plan_step *step)
 	    || (step->action != VQ_DO_LEAVE && vq_spec_skip(at, ":"));
 	if (step->has_file ? !file_read(at, step) : starts_cluster(step))
 		return "needs the \"spec\" that 'corosync -t --json' prints for a file";
-	return strcspn(*at, BLANKS) == 0 ? NULL : "has unexpected text at its end";
+	return strcspn(*at, BLANKS) == 0 ? nullptr : "has unexpected text at its end";
 }
 
 bool
 vq_plan_next(const char **at, struct vq_plan_step *ret_step)
 {
-	return has_more(at) && step_read(at, ret_step) == NULL;
+	return has_more(at) && step_read(at, ret_step) == nullptr;
 }
 
 struct vq_plan
@@ -91,9 +91,9 @@ vq_plan_check(const char *steps)
 	for (; has_more(&steps); plan.count++) {
 		plan.fault = plan.count < VQ_STEPS_MAX ? step_read(&steps, &step)
 		    : "exceeds the limit on the number of steps";
-		if (plan.fault == NULL && plan.count > 0 && starts_cluster(&step))
+		if (plan.fault == nullptr && plan.count > 0 && starts_cluster(&step))
 			plan.fault = "starts the cluster, which only the first step can do";
-		if (plan.fault != NULL)
+		if (plan.fault != nullptr)
 			break;
 		plan.needs_daemon &= !starts_cluster(&step);
 	}

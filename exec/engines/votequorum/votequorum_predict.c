@@ -26,7 +26,7 @@ steps_run(const struct vq_present *present, const char *steps, uint32_t help)
 	struct outcome outcome;
 	int r = 0;
 
-	if (future == NULL)
+	if (future == nullptr)
 		return (struct outcome) { .error = -ENOMEM };
 	vq_future_settle(future);
 	while (r == 0 && vq_plan_next(&steps, &step))
@@ -67,11 +67,12 @@ weight_of(const struct vq_present *present, const struct vq_voters *voters, enum
     const struct vq_member *member)
 {
 	const struct vq_voter *voter = vq_voter_find(voters, member->node_id);
-	const uint64_t votes = voter != NULL ? voter->votes : voters->count > 0 ? 0 : member->votes;
+	const uint64_t votes = voter != nullptr ? voter->votes
+	    : voters->count > 0 ? 0 : member->votes;
 	const bool is_first[ORDER_COUNT] = {
 		[ORDER_DEVICE] = (member->flags & VQ_INFO_DEVICE_VOTES) != 0,
 		[ORDER_TIE] = member->node_id == voters->tie_node
-		    || vq_voter_find(&present->able, member->node_id) != NULL,
+		    || vq_voter_find(&present->able, member->node_id) != nullptr,
 		[ORDER_MEMORY] = (member->flags & VQ_INFO_REMEMBERS) != 0,
 	};
 
@@ -87,7 +88,7 @@ borne_in_order(struct vq_future *future, const struct vq_present *present,
 {
 	const struct vq_ring *ring = present->ring;
 	bool failed[VQ_NODES_MAX] = { false };
-	uint64_t weight[VQ_NODES_MAX] = { 0 };
+	uint64_t weight[VQ_NODES_MAX] = {};
 	size_t first_count = 0;
 
 	for (size_t i = 0; i < ring->count; i++) {
@@ -155,7 +156,7 @@ failures_find(const struct vq_present *present, struct vq_wire_prediction *answe
 	if (result.lack != VQ_LACK_NOTHING)
 		return 0;
 	future = vq_future_new(present, 0);
-	if (future == NULL)
+	if (future == nullptr)
 		return -ENOMEM;
 	for (size_t i = 0; i < ring->count; i++) {
 		bool failed[VQ_NODES_MAX] = { false };
@@ -180,10 +181,10 @@ vq_predict(const struct vq_present *present, const char *steps)
 	struct vq_wire_prediction answer = { .reply.error = CS_ERR_MESSAGE_ERROR };
 	int r;
 
-	_Static_assert(sizeof answer.vital == VQ_NODES_MAX * sizeof(uint32_t), "all members fit");
-	if (plan.fault != NULL)
+	static_assert(sizeof answer.vital == VQ_NODES_MAX * sizeof(uint32_t), "all members fit");
+	if (plan.fault != nullptr)
 		return answer;
-	r = verdict_find(plan.needs_daemon ? present : NULL, steps, &answer);
+	r = verdict_find(plan.needs_daemon ? present : nullptr, steps, &answer);
 	if (r == 0 && plan.count == 0)
 		r = failures_find(present, &answer);
 	answer.reply.error = r == 0 ? CS_OK : r == -E2BIG ? CS_ERR_TOO_BIG : CS_ERR_NO_MEMORY;

@@ -15,7 +15,7 @@ members_add(const struct vq_ring *ring, struct vq_voters *next)
 		const struct vq_member *member = &ring->member[i];
 
 		if (member->votes > 0 && !member->removed && !vq_is_witnessed(next)
-		    && vq_voter_find(next, member->node_id) == NULL)
+		    && vq_voter_find(next, member->node_id) == nullptr)
 			vq_voter_set(next, member->node_id, member->votes);
 	}
 }
@@ -24,7 +24,7 @@ static void
 absent_remove(const struct vq_ring *ring, struct vq_voters *next)
 {
 	for (size_t i = next->count; i > 0; i--) {
-		if (vq_member_find(ring, next->voter[i - 1].node_id) == NULL)
+		if (vq_member_find(ring, next->voter[i - 1].node_id) == nullptr)
 			vq_voter_remove(next, next->voter[i - 1].node_id);
 	}
 }
@@ -112,7 +112,7 @@ leavers_remove(const struct vq_ring *ring, struct vq_voters *next)
 	for (size_t i = 0; i < ring->ended.count && (next->flags & VQ_DOWNSCALES) != 0; i++) {
 		const struct vq_voter *voter = vq_voter_find(next, ring->ended.voter[i].node_id);
 
-		if (voter == NULL || ring->ended.voter[i].votes == 0
+		if (voter == nullptr || ring->ended.voter[i].votes == 0
 		    || next->expected_votes < ring->least_votes + voter->votes)
 			continue;
 		next->expected_votes -= voter->votes;
@@ -170,7 +170,7 @@ vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool 
 	if (!vq_has_plain_quorum(ring))
 		return false;
 	shrinks = shrinks && vq_decide(ring).lack == VQ_LACK_NOTHING;
-	*ret_next = file != NULL ? next_of_file(settings, ring, file)
+	*ret_next = file != nullptr ? next_of_file(settings, ring, file)
 	    : next_of_members(settings, ring, shrinks);
 	return !vq_voters_equal(ret_next, &ring->record.current) && gives_quorum(ring, ret_next);
 }
@@ -262,12 +262,12 @@ vq_propose_votes(const struct vq_settings *settings, const struct vq_ring *ring,
 
 	if (r < 0)
 		return r;
-	if (voter == NULL && vq_member_find(ring, node_id) == NULL)
-		return vq_voter_find(&ring->record.current, node_id) == NULL ? -ENOENT : -EINVAL;
-	if (votes > VQ_NODE_VOTES_MAX || (voter == NULL && ret_next->count == VQ_NODES_MAX))
+	if (voter == nullptr && vq_member_find(ring, node_id) == nullptr)
+		return vq_voter_find(&ring->record.current, node_id) == nullptr ? -ENOENT : -EINVAL;
+	if (votes > VQ_NODE_VOTES_MAX || (voter == nullptr && ret_next->count == VQ_NODES_MAX))
 		return -EINVAL;
 	if (!forced)
-		expected_votes += votes - (voter != NULL ? voter->votes : 0);
+		expected_votes += votes - (voter != nullptr ? voter->votes : 0);
 	vq_voter_set(ret_next, node_id, votes);
 	next_finish(settings, ring, expected_votes, ret_next);
 	return command_check(ring, ret_next);

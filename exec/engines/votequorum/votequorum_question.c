@@ -62,8 +62,8 @@ vq_question_answer(const struct vq *vq, struct vq_client *client, const struct c
 		vq_reply(vq, client, CS_ERR_TRY_AGAIN);
 		return;
 	}
-	question = ckd_add(&bytes, request->len, sizeof *question + 1) ? NULL : calloc(1, bytes);
-	if (question == NULL) {
+	question = ckd_add(&bytes, request->len, sizeof *question + 1) ? nullptr : calloc(1, bytes);
+	if (question == nullptr) {
 		vq_reply(vq, client, CS_ERR_NO_MEMORY);
 		return;
 	}

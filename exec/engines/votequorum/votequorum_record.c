@@ -73,7 +73,7 @@ seems_forced(const struct vq_voters *voters, const struct vq_voters *file)
 	bool lacks = voters->expected_votes < file->expected_votes;
 
 	for (size_t i = 0; i < file->count; i++)
-		lacks |= vq_voter_find(voters, file->voter[i].node_id) == NULL;
+		lacks |= vq_voter_find(voters, file->voter[i].node_id) == nullptr;
 	return lacks && voters->epoch >= vq_epoch_forced(0);
 }
 

@@ -31,13 +31,14 @@ is_voter(const struct vq *vq, uint32_t node_id)
 {
 	const struct vq_voters *voters = &vq->ring.record.current;
 
-	return vq_voter_find(voters, node_id) != NULL || voters->epoch == 0 || voters->count == 0;
+	return vq_voter_find(voters, node_id) != nullptr || voters->epoch == 0
+	    || voters->count == 0;
 }
 
 static bool
 is_present(const struct vq *vq, uint32_t node_id)
 {
-	return vq_member_find(&vq->ring, node_id) != NULL;
+	return vq_member_find(&vq->ring, node_id) != nullptr;
 }
 
 /* The voters behind the result. */
@@ -159,7 +160,7 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 
 	if (vq->outdated)
 		return " The configuration of this node is outdated.";
-	if (lack == VQ_LACK_NOTHING && !vq->device.votes && !vq_holds(&vq->ring, NULL, false))
+	if (lack == VQ_LACK_NOTHING && !vq->device.votes && !vq_holds(&vq->ring, nullptr, false))
 		return " The quorum device does not vote for this node.";
 	if (lack == VQ_LACK_NOTHING)
 		return " Too few members have answered lately, so they may have gone on without "
@@ -184,7 +185,7 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 		    "list, or use 'corosync-quorumtool -e'.";
 	if (vq->ring.too_many_files)
 		return " The members have too many different node lists.";
-	return NULL;
+	return nullptr;
 }
 
 /* What would bring quorum back. */
@@ -193,10 +194,10 @@ remedy_find(const struct vq *vq, uint32_t absent_votes, struct text *text)
 {
 	const char *why = reason_find(vq, absent_votes);
 
-	if ((why == NULL || vq->result.lack == VQ_LACK_NOTHING) && !vq->outdated
+	if ((why == nullptr || vq->result.lack == VQ_LACK_NOTHING) && !vq->outdated
 	    && vq_witness_remedy(vq, text))
 		return;
-	if (why != NULL)
+	if (why != nullptr)
 		text_add(text, "%s", why);
 	else
 		votes_remedy(vq, absent_votes, text);
@@ -308,7 +309,7 @@ key_u32(const struct vq *vq, const char *name, uint32_t number)
 {
 	const struct cs_value value = { CS_VALUE_UINT32, &number, sizeof number };
 
-	(void) vq->store->set(vq->host, NULL, name, &value);
+	(void) vq->store->set(vq->host, nullptr, name, &value);
 }
 
 static void
@@ -316,7 +317,7 @@ key_u8(const struct vq *vq, const char *name, uint8_t number)
 {
 	const struct cs_value value = { CS_VALUE_UINT8, &number, sizeof number };
 
-	(void) vq->store->set(vq->host, NULL, name, &value);
+	(void) vq->store->set(vq->host, nullptr, name, &value);
 }
 
 void
@@ -340,7 +341,7 @@ vq_keys_set(struct vq *vq)
 	if (vq->settings.wait_for_all)
 		key_u8(vq, VQ_KEY_PREFIX "wait_for_all_status", !vq->waited);
 	key_u32(vq, VQ_KEY_PREFIX "atb_type", vq->settings.tie);
-	if (vq->settings.file.device_votes > 0 || vq->device.client != NULL) {
+	if (vq->settings.file.device_votes > 0 || vq->device.client != nullptr) {
 		key_u8(vq, VQ_KEY_PREFIX "qdevice_can_operate", 1);
 		key_u8(vq, VQ_KEY_PREFIX "qdevice_master_wins", vq->device.master_wins);
 	}
@@ -383,11 +384,11 @@ wait_keys_set(struct vq *vq, const struct vq_waits *waits, uint64_t now_ns)
 		if (has_limit(last))
 			key_u32(vq, WAIT_PREFIX "seconds", seconds);
 		else
-			(void) vq->store->remove(vq->host, NULL, WAIT_PREFIX "seconds");
-		(void) vq->store->set(vq->host, NULL, WAIT_PREFIX "reason", &words);
+			(void) vq->store->remove(vq->host, nullptr, WAIT_PREFIX "seconds");
+		(void) vq->store->set(vq->host, nullptr, WAIT_PREFIX "reason", &words);
 	} else if (vq->has_wait_keys) {
-		(void) vq->store->remove(vq->host, NULL, WAIT_PREFIX "reason");
-		(void) vq->store->remove(vq->host, NULL, WAIT_PREFIX "seconds");
+		(void) vq->store->remove(vq->host, nullptr, WAIT_PREFIX "reason");
+		(void) vq->store->remove(vq->host, nullptr, WAIT_PREFIX "seconds");
 		memset(vq->said_ns, 0, sizeof vq->said_ns);
 	}
 	vq->has_wait_keys = last != VQ_WAIT_NONE;

@@ -37,7 +37,7 @@ ended_intersect(struct vq_voters *ended, const struct vq_voters *other)
 	for (size_t i = ended->count; i > 0; i--) {
 		const struct vq_voter *voter = vq_voter_find(other, ended->voter[i - 1].node_id);
 
-		if (voter == NULL)
+		if (voter == nullptr)
 			vq_voter_remove(ended, ended->voter[i - 1].node_id);
 		else
 			ended->voter[i - 1].votes &= voter->votes;
@@ -53,7 +53,7 @@ vq_ring_sets(struct vq_ring *ring, struct vq_offers *offers, uint32_t node_id,
 	bool remembers;
 	size_t place;
 
-	cs_assert(sender != NULL);
+	cs_assert(sender != nullptr);
 	place = (size_t) (sender - ring->member);
 	remembers = (sender->flags & VQ_INFO_REMEMBERS) != 0;
 	record_offer(ring, offers, &sets->record, remembers, offers->sets_count == 0);
@@ -227,7 +227,7 @@ vq_votes_learned(const struct vq_settings *settings, const struct vq_voters *vot
 {
 	const struct vq_voter *own = vq_voter_find(voters, node_id);
 
-	return own != NULL && voters->file == settings->file.file && vq_is_storable(voters)
+	return own != nullptr && voters->file == settings->file.file && vq_is_storable(voters)
 	    ? own->votes : votes;
 }
 
@@ -237,7 +237,7 @@ bool
 vq_file_is_stale(uint64_t file, bool was_stale, const struct vq_voters *current,
     const struct vq_voters *voters)
 {
-	const bool is_replaced = current != NULL && current->file == file
+	const bool is_replaced = current != nullptr && current->file == file
 	    && voters->epoch >= current->epoch && vq_is_storable(voters);
 
 	return voters->file != file && (was_stale || is_replaced);

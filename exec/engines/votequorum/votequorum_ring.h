@@ -24,7 +24,7 @@ vq_is_storable(const struct vq_voters *voters)
 static inline bool
 vq_is_deleted(const struct vq_settings *settings, uint32_t node_id)
 {
-	return settings->nodes.count > 0 && vq_voter_find(&settings->nodes, node_id) == NULL;
+	return settings->nodes.count > 0 && vq_voter_find(&settings->nodes, node_id) == nullptr;
 }
 
 /* The voters whose witness the ring claims, if they have one. */

@@ -22,7 +22,7 @@ refusal(enum vq_rule rule, enum vq_rule set_rule, const struct vq_voters *lackin
 static struct decision
 grant(enum vq_rule rule, enum vq_rule set_rule)
 {
-	return (struct decision) { vq_pass(rule), set_rule, NULL };
+	return (struct decision) { vq_pass(rule), set_rule, nullptr };
 }
 
 /* --- the conditions --- */
@@ -50,7 +50,8 @@ has_voter_without_disk(const struct vq_ring *ring)
 {
 	for (size_t i = 0; i < ring->count; i++) {
 		const struct vq_member *member = &ring->member[i];
-		const bool is_voter = vq_voter_find(&ring->record.current, member->node_id) != NULL;
+		const bool is_voter = vq_voter_find(&ring->record.current,
+		    member->node_id) != nullptr;
 
 		if (is_voter && (member->flags & VQ_INFO_REMEMBERS) == 0)
 			return true;
@@ -88,7 +89,7 @@ meets_raised(const struct vq_side *side)
 
 	if (ring->raised_votes == 0 || meets_raised_in(side, &ring->record.current))
 		return true;
-	return side->target != NULL && meets_raised_in(side, side->target);
+	return side->target != nullptr && meets_raised_in(side, side->target);
 }
 
 /* Returns the base file if the ring needs quorum in it, and otherwise NULL. */
@@ -96,7 +97,7 @@ static const struct vq_voters *
 base_file_needed(const struct vq_ring *ring)
 {
 	if (vq_any_has(ring, VQ_INFO_WAITED))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < ring->file_count; i++) {
 		const struct vq_voters *file = &ring->file[i];
 		/* Without a list the members announce their votes, which commands may have lowered.
@@ -105,9 +106,9 @@ base_file_needed(const struct vq_ring *ring)
 		    && vq_is_majority((uint32_t) ring->count, file->expected_votes);
 
 		if (!vq_is_proposal(ring, file))
-			return vq_is_in_use(ring, file) && !has_most_nodes ? file : NULL;
+			return vq_is_in_use(ring, file) && !has_most_nodes ? file : nullptr;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static bool
@@ -174,7 +175,7 @@ sets_decide(const struct vq_side *side)
 	if (!next.passes)
 		return refusal(VQ_RULE_NEXT_SET, next.rule, &record->next);
 	/* R26: Absent nodes may have lost the runtime changes, and use the base file. */
-	if (base_file != NULL && !vq_has_file_quorum(side, base_file))
+	if (base_file != nullptr && !vq_has_file_quorum(side, base_file))
 		return refusal(VQ_RULE_BASE_FILE, VQ_RULE_NONE, base_file);
 	return grant(VQ_RULE_NONE, current.rule);
 }
@@ -211,11 +212,11 @@ ring_decide(const struct vq_side *all)
 		return sets;
 	/* R28: With wait_for_all, newly started nodes wait for all voters. */
 	if (waits_for_all(all))
-		return refusal(VQ_RULE_WAIT_FOR_ALL, VQ_RULE_NONE, NULL);
-	unbound = unbound_decide(ring, NULL, /* device= */ true);
+		return refusal(VQ_RULE_WAIT_FOR_ALL, VQ_RULE_NONE, nullptr);
+	unbound = unbound_decide(ring, nullptr, /* device= */ true);
 	/* R29: A node outside the ring may still count the votes of bound members. */
 	if (!unbound.verdict.passes)
-		return refusal(VQ_RULE_BOUND, VQ_RULE_NONE, NULL);
+		return refusal(VQ_RULE_BOUND, VQ_RULE_NONE, nullptr);
 	/* R30: The administrator asserts that the nodes outside the forced set are off. */
 	if ((ring->record.current.flags & VQ_FORCED) != 0)
 		return grant(VQ_RULE_FORCED, unbound.set_rule);
@@ -248,7 +249,7 @@ lack_of(const struct vq_side *all, const struct decision *decision)
 static bool
 relies_on_target(const struct vq_side *all)
 {
-	if (all->target == NULL)
+	if (all->target == nullptr)
 		return false;
 	return vq_is_proposal(all->ring, all->target)
 	    || !vq_quorum_decide(all, &all->ring->record.current).passes;
@@ -279,7 +280,7 @@ vq_decide(const struct vq_ring *ring)
 
 	cs_assert(result.rule != VQ_RULE_NONE);						/* Q14 */
 	cs_assert(!decision.verdict.passes || result.set_rule != VQ_RULE_NONE);
-	if (result.voters == NULL)
+	if (result.voters == nullptr)
 		result.voters = relies_on_target(&all) ? all.target : &ring->record.current;
 	numbers_fill(&all, &result);
 	return result;
@@ -319,11 +320,11 @@ vq_file_due(const struct vq_ring *ring)
 	const struct vq_side all = vq_side_of_all(ring);
 	const bool is_forced = (ring->record.current.flags & VQ_FORCED) != 0;
 
-	if (all.target == NULL)
-		return NULL;
+	if (all.target == nullptr)
+		return nullptr;
 	for (size_t i = 0; i < ring->count; i++) {
 		if (ring->member[i].file != all.target->file)
-			return NULL;
+			return nullptr;
 	}
-	return is_forced || relies_on_target(&all) ? all.target : NULL;
+	return is_forced || relies_on_target(&all) ? all.target : nullptr;
 }

@@ -181,7 +181,7 @@ ring_reload(struct vq *vq)
 	for (size_t i = 0; i < vq->ring.count; i++) {
 		const struct vq_node *node = vq_node_find(vq, vq->ring.member[i].node_id);
 
-		if (node != NULL)
+		if (node != nullptr)
 			vq_member_reload(&vq->ring.member[i], settings, node->votes);
 	}
 	vq_raised_set(vq, 0);
@@ -227,7 +227,7 @@ static void
 key_changed(struct vq *vq, const char *key, struct vq_number number)
 {
 	const size_t len = strlen(NODE_PREFIX);
-	char *rest = NULL;
+	char *rest = nullptr;
 	const size_t section = strncmp(key, NODE_PREFIX, len) == 0 ? strtoul(key + len, &rest, 10)
 	    : 0;
 
@@ -235,7 +235,7 @@ key_changed(struct vq *vq, const char *key, struct vq_number number)
 		vq->key_expected = number.value != 0 ? number.value : VQ_BACK_TO_FILE;
 	else if (strcmp(key, vq_key_names[VQ_KEY_VOTES]) == 0 && vq->settings.nodes.count == 0)
 		votes_want(vq, vq->own_id, number);
-	else if (rest != NULL && strcmp(rest, ".quorum_votes") == 0)
+	else if (rest != nullptr && strcmp(rest, ".quorum_votes") == 0)
 		votes_want(vq, node_id_get(vq, section), number);
 	else
 		return;

@@ -37,7 +37,7 @@ has_returned_voter(const struct vq_ring *ring)
 		const struct vq_member *member = &ring->member[i];
 		const bool has_votes = member->votes > 0 && !member->removed;
 
-		if (has_votes && vq_voter_find(current, member->node_id) == NULL)
+		if (has_votes && vq_voter_find(current, member->node_id) == nullptr)
 			return true;
 	}
 	return false;
@@ -63,7 +63,7 @@ side_make(const struct vq_ring *ring, const bool *out, bool device)
 	side.has_device = device && vq_any_has(ring, VQ_INFO_DEVICE_VOTES);
 	side.forgettable = forgettable_find(ring);
 	file = vq_file_common(ring);
-	if (file != NULL && is_wanted(ring, file) && vq_has_file_quorum(&side, file))
+	if (file != nullptr && is_wanted(ring, file) && vq_has_file_quorum(&side, file))
 		side.target = file;
 	return side;
 }
@@ -73,7 +73,8 @@ out_fill(const struct vq_ring *ring, const bool *more, bool out[VQ_NODES_MAX])
 {
 	cs_assert(ring->count <= VQ_NODES_MAX);
 	for (size_t i = 0; i < ring->count; i++)
-		out[i] = (ring->member[i].flags & VQ_INFO_BOUND) != 0 || (more != NULL && more[i]);
+		out[i] = (ring->member[i].flags & VQ_INFO_BOUND) != 0
+		    || (more != nullptr && more[i]);
 }
 
 /* The vote of a device comes through a member, so it counts if that member does. */
@@ -90,7 +91,7 @@ device_counts(const struct vq_ring *ring, const bool out[VQ_NODES_MAX])
 struct vq_side
 vq_side_of_all(const struct vq_ring *ring)
 {
-	return side_make(ring, NULL, /* device= */ true);
+	return side_make(ring, nullptr, /* device= */ true);
 }
 
 struct vq_side
@@ -108,7 +109,7 @@ vq_side_of_change(const struct vq_ring *ring, bool out[VQ_NODES_MAX])
 {
 	struct vq_side side;
 
-	out_fill(ring, NULL, out);
+	out_fill(ring, nullptr, out);
 	side = side_make(ring, out, /* device= */ !vq_any_has(ring, VQ_INFO_BOUND));
 	side.has_device = false;
 	side.changes_voters = true;

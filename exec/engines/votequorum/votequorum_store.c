@@ -93,7 +93,8 @@ vq_file_judge(struct vq *vq, const struct vq_voters *voters)
 {
 	vq->stale_file = vq_file_is_stale(vq->settings.file.file,
 	    vq->stale_file == vq->settings.file.file,
-	    vq->remembers ? &vq->ring.record.current : NULL, voters) ? vq->settings.file.file : 0;
+	    vq->remembers ? &vq->ring.record.current : nullptr, voters)
+	    ? vq->settings.file.file : 0;
 }
 
 /* Debian's packages start the daemon as the only node of the cluster "debian", with the id 1.

@@ -37,7 +37,7 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq_outdated_read(vq);	/* The report of the keys would follow our announcement. */
 	vq_nodes_ring(vq, configuration);
 	vq_device_ring(vq);
-	vq_event_nodes(vq, NULL);
+	vq_event_nodes(vq, nullptr);
 }
 
 /* --- announcing --- */
@@ -176,7 +176,7 @@ vq_sync_activate(void *instance)
 {
 	struct vq *vq = instance;
 
-	cs_assert(vq_member_find(&vq->forming, vq->own_id) != NULL);
+	cs_assert(vq_member_find(&vq->forming, vq->own_id) != nullptr);
 	vq_file_judge(vq, &vq->forming.record.current);
 	vq->ring = vq->forming;
 	vq_ring_activate(&vq->ring, &vq->offers, &vq->settings);

@@ -28,7 +28,7 @@ vq_device_votes_of(const struct vq_side *side, const struct vq_voters *voters)
 bool
 vq_member_counts(const struct vq_side *side, const struct vq_member *member, bool needs_disk)
 {
-	if (side->out != NULL && side->out[member - side->ring->member])
+	if (side->out != nullptr && side->out[member - side->ring->member])
 		return false;
 	return !needs_disk || (member->flags & VQ_INFO_REMEMBERS) != 0;
 }
@@ -46,7 +46,7 @@ vq_tally_make(const struct vq_side *side, const struct vq_voters *voters, bool n
 
 		if (!vq_member_counts(side, member, needs_disk))
 			continue;
-		if (voter != NULL)
+		if (voter != nullptr)
 			tally.ours += voter->votes;
 		else
 			unlisted += member->votes;
@@ -73,7 +73,7 @@ vq_all_are_present(const struct vq_ring *ring, const struct vq_voters *voters)
 	for (size_t i = 0; i < voters->count; i++) {
 		const struct vq_voter *voter = &voters->voter[i];
 
-		if (voter->votes > 0 && vq_member_find(ring, voter->node_id) == NULL)
+		if (voter->votes > 0 && vq_member_find(ring, voter->node_id) == nullptr)
 			return false;
 	}
 	return true;

@@ -7,7 +7,6 @@
  */
 #ifndef ENGINES_VOTEQUORUM_VERDICT_H
 #define ENGINES_VOTEQUORUM_VERDICT_H
-#include <stdbool.h>
 
 enum vq_rule {
 	VQ_RULE_NONE = 0,

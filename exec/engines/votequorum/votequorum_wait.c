@@ -128,7 +128,7 @@ half_may_hold(const struct vq *vq, uint64_t now_ns)
 			ring.member[count++] = ring.member[i];
 	}
 	ring.count = count;
-	return vq_holds(&ring, NULL, /* device= */ false);
+	return vq_holds(&ring, nullptr, /* device= */ false);
 }
 
 /* Until when at most the device may still give quorum, or 0. */
@@ -187,7 +187,7 @@ waiting_helps(const struct vq *vq, uint64_t now_ns, uint32_t unheard)
 	struct vq_member *member = ring.member;
 
 	vq_ring_hoped(vq, /* device= */ true, witness_end_ns(vq, now_ns) != 0, &ring);
-	if (!vq_holds(&ring, NULL, may_expect_device(vq, &ring)))
+	if (!vq_holds(&ring, nullptr, may_expect_device(vq, &ring)))
 		return false;
 	ring_guess(vq, &ring);
 	for (const struct vq_node *node = vq->node; node < vq->node + vq->node_count; node++) {
@@ -198,7 +198,7 @@ waiting_helps(const struct vq *vq, uint64_t now_ns, uint32_t unheard)
 			    | (is_wary && !was_free ? VQ_INFO_BOUND : 0);
 		member += node->present;
 	}
-	return !vq_holds(&ring, NULL, may_expect_device(vq, &ring));
+	return !vq_holds(&ring, nullptr, may_expect_device(vq, &ring));
 }
 
 /* Might a member have quorum to lose? */

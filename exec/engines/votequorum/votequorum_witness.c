@@ -47,7 +47,7 @@ vq_witness_lead(const struct vq *vq)
 	for (size_t i = 0; i < vq->node_count; i++) {
 		const struct vq_voter *voter = vq_voter_find(voters_of(vq), vq->node[i].node_id);
 
-		lead += vq->node[i].present && voter != NULL ? 2 * (int) voter->votes : 0;
+		lead += vq->node[i].present && voter != nullptr ? 2 * (int) voter->votes : 0;
 	}
 	return lead;
 }
@@ -443,7 +443,7 @@ vq_witness_look(struct vq *vq)
 	uint64_t look_ns = 0;
 
 	vq_claim_use(vq, file != 0 && file == vq->settings.file.file
-	    && vq_voter_find(&vq->settings.file, vq->own_id) != NULL);
+	    && vq_voter_find(&vq->settings.file, vq->own_id) != nullptr);
 	if (vq->claim.head.id != 0)
 		look_ns = storage_look(vq, now_ns);
 	stand_send(vq);

@@ -21,7 +21,7 @@
 static const struct {
 	const char *state, *event, *reason, *advice;
 } healths[] = {
-	[VQ_HEALTH_UNKNOWN] = { "unknown", NULL, "it has not been read yet", "" },
+	[VQ_HEALTH_UNKNOWN] = { "unknown", nullptr, "it has not been read yet", "" },
 	[VQ_HEALTH_OK] = { "ok", "witness: works", "", "" },
 	[VQ_HEALTH_HANGS] = { "hangs", "witness: hangs", "it does not answer", "" },
 	[VQ_HEALTH_FAILS] = { "fails", "witness: fails", "it cannot be ", "" },
@@ -29,8 +29,8 @@ static const struct {
 	    "another cluster or node list", ADVICE },
 	[VQ_HEALTH_RESTORED] = { "restored", "witness: restored", "it lacks a record that it has "
 	    "had, so it was restored, cloned or cached", ADVICE },
-	[VQ_HEALTH_UNUSED] = { "unused", NULL, "", "" },
-	[VQ_HEALTH_OUTSIDER] = { "unused", NULL, "votequorum does not run on node ", "" },
+	[VQ_HEALTH_UNUSED] = { "unused", nullptr, "", "" },
+	[VQ_HEALTH_OUTSIDER] = { "unused", nullptr, "votequorum does not run on node ", "" },
 	[VQ_HEALTH_SLOW] = { "slow", "witness: works", "the six requests of a claim take longer "
 	    "than witness_timeout", " Raise that time, or use quicker storage." },
 };
@@ -134,7 +134,7 @@ health_log(struct vq *vq, enum vq_health health, const char *reason)
 		vq->ops->record(vq->host, healths[VQ_HEALTH_OK].event, 0, 0);
 	if (health == VQ_HEALTH_UNUSED || (health == VQ_HEALTH_OK && before == VQ_HEALTH_UNKNOWN))
 		return;
-	if (healths[health].event != NULL)
+	if (healths[health].event != nullptr)
 		vq->ops->record(vq->host, healths[health].event, (uint64_t) error_of(&vq->claim),
 		    0);
 	if (health == VQ_HEALTH_OK)
@@ -150,7 +150,7 @@ key_set(const struct vq *vq, const char *name, uint32_t type, const void *data, 
 	const struct cs_value value = { type, data,
 	    type == CS_VALUE_STRING ? strlen(data) + 1 : len };
 
-	(void) vq->store->set(vq->host, NULL, name, &value);
+	(void) vq->store->set(vq->host, nullptr, name, &value);
 }
 
 static void
@@ -203,7 +203,7 @@ keys_remove(struct vq *vq)
 	const char *key = "";
 
 	while (vq->store->next(vq->host, PREFIX, key, &key, &value) == 0)
-		(void) vq->store->remove(vq->host, NULL, key);
+		(void) vq->store->remove(vq->host, nullptr, key);
 	vq->witness.reported = 0;
 	vq->witness.logged = VQ_HEALTH_UNKNOWN;
 }

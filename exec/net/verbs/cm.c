@@ -53,17 +53,17 @@ function_find(const char *name, void *ret_function)
 
 	/* A function pointer has the size of a data pointer wherever there is dlsym(). */
 	memcpy(ret_function, &found, sizeof found);
-	return found != NULL;
+	return found != nullptr;
 }
 
 const struct cm *
 cm_load(void)
 {
-	if (library != NULL)
+	if (library != nullptr)
 		return &functions;
 	library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
-	if (library == NULL)
-		return NULL;
+	if (library == nullptr)
+		return nullptr;
 	if (function_find("rdma_create_event_channel", &functions.create_event_channel)
 	    && function_find("rdma_destroy_event_channel", &functions.destroy_event_channel)
 	    && function_find("rdma_create_id", &functions.create_id)
@@ -77,8 +77,8 @@ cm_load(void)
 	    && function_find("rdma_ack_cm_event", &functions.ack_event))
 		return &functions;
 	(void) dlclose(library);
-	library = NULL;
-	return NULL;
+	library = nullptr;
+	return nullptr;
 }
 
 static bool
@@ -86,7 +86,7 @@ used_is_open(void)
 {
 	struct stat file;
 
-	return used.device != NULL && fstat(used.cmd_fd, &file) == 0 && S_ISCHR(file.st_mode)
+	return used.device != nullptr && fstat(used.cmd_fd, &file) == 0 && S_ISCHR(file.st_mode)
 	    && file.st_rdev == used.number;
 }
 
@@ -95,7 +95,7 @@ removed_is_held(void)
 {
 	struct stat file;
 
-	return removed.device != NULL && fstat(removed.cmd_fd, &file) == 0
+	return removed.device != nullptr && fstat(removed.cmd_fd, &file) == 0
 	    && file.st_ino == removed.file && file.st_dev == removed.file_system;
 }
 
@@ -131,12 +131,12 @@ library_renew(void)
 	if (!removed.returned)
 		return;
 	(void) dlclose(library);
-	library = NULL;
+	library = nullptr;
 	if (removed_is_held())
 		(void) ibv_close_device(removed.device);
 	if (used_is_open())
 		(void) ibv_close_device(used.device);
-	removed.device = used.device = NULL;
+	removed.device = used.device = nullptr;
 	removed.back_ns = 0;
 	removed.returned = used.rests = false;
 }
@@ -179,7 +179,7 @@ cm_absent(void)
 void
 cm_rest(void)
 {
-	used.rests = used.device != NULL;
+	used.rests = used.device != nullptr;
 	library_renew();
 }
 
@@ -195,7 +195,7 @@ void
 cm_forget(void)
 {
 	files_close();
-	used.device = NULL;
+	used.device = nullptr;
 	used.rests = false;
 	library_renew();
 }
@@ -220,7 +220,7 @@ cm_is_down(const struct net_address *local)
 	    || clock_now_ns() >= down.until_ns)
 		return false;
 	file = fopen(down.state_file, "re");
-	if (file == NULL)
+	if (file == nullptr)
 		return false;
 	(void) !fgets(state, sizeof state, file);
 	(void) fclose(file);

@@ -8,22 +8,21 @@
 #ifndef VERBS_CM_H
 #define VERBS_CM_H
 #include <rdma/rdma_cma.h>
-#include <stdbool.h>
 
 #include "exec/net/net.h"
 
 struct cm {
-	__typeof__(rdma_create_event_channel) *create_event_channel;
-	__typeof__(rdma_destroy_event_channel) *destroy_event_channel;
-	__typeof__(rdma_create_id) *create_id;
-	__typeof__(rdma_destroy_id) *destroy_id;
-	__typeof__(rdma_bind_addr) *bind_addr;
-	__typeof__(rdma_create_qp) *create_qp;
-	__typeof__(rdma_destroy_qp) *destroy_qp;
-	__typeof__(rdma_join_multicast) *join_multicast;
-	__typeof__(rdma_leave_multicast) *leave_multicast;
-	__typeof__(rdma_get_cm_event) *get_event;
-	__typeof__(rdma_ack_cm_event) *ack_event;
+	typeof(rdma_create_event_channel) *create_event_channel;
+	typeof(rdma_destroy_event_channel) *destroy_event_channel;
+	typeof(rdma_create_id) *create_id;
+	typeof(rdma_destroy_id) *destroy_id;
+	typeof(rdma_bind_addr) *bind_addr;
+	typeof(rdma_create_qp) *create_qp;
+	typeof(rdma_destroy_qp) *destroy_qp;
+	typeof(rdma_join_multicast) *join_multicast;
+	typeof(rdma_leave_multicast) *leave_multicast;
+	typeof(rdma_get_cm_event) *get_event;
+	typeof(rdma_ack_cm_event) *ack_event;
 };
 
 /* NULL: it is not installed.  Only one thread at a time may use these functions. */

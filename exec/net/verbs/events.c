@@ -112,7 +112,7 @@ group_joined(struct verbs_port *port, const struct rdma_ud_param *group,
 {
 	port->joined = true;
 	*ret_group = port_group_route(port, group);
-	if (*ret_group != NULL)
+	if (*ret_group != nullptr)
 		return VERBS_JOINED;
 	(void) snprintf(why, VERBS_WHY_MAX, "there is no route to the multicast group: %s",
 	    strerror(errno));

@@ -33,11 +33,11 @@ refuse(char why[VERBS_WHY_MAX], int error, const char *format, ...)
 static struct verbs_port *
 port_new(void)
 {
-	struct verbs_port *port = mmap(NULL, sizeof *port, PROT_READ | PROT_WRITE,
+	struct verbs_port *port = mmap(nullptr, sizeof *port, PROT_READ | PROT_WRITE,
 	    MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
 	if (port == MAP_FAILED)
-		return NULL;
+		return nullptr;
 	return port;
 }
 
@@ -56,10 +56,10 @@ device_find(struct verbs_port *port, const struct net_address *local, char why[V
 	const void *raw = &local->sa.v4.sin_addr;
 
 	port->cm = cm_load();
-	if (port->cm == NULL)
+	if (port->cm == nullptr)
 		return refuse(why, 0, "librdmacm.so.1 cannot be loaded");
 	port->events = port->cm->create_event_channel();
-	if (port->events == NULL)
+	if (port->events == nullptr)
 		return refuse(why, errno, "librdmacm cannot start; is the kernel module rdma_ucm "
 		    "loaded?");
 	if (fcntl(port->events->fd, F_SETFL, O_NONBLOCK) < 0
@@ -71,9 +71,9 @@ device_find(struct verbs_port *port, const struct net_address *local, char why[V
 	} else {
 		bind.sa.v4.sin_port = 0;
 	}
-	if (inet_ntop(local->sa.any.sa_family, raw, text, sizeof text) == NULL)
+	if (inet_ntop(local->sa.any.sa_family, raw, text, sizeof text) == nullptr)
 		text[0] = '\0';
-	if (port->cm->bind_addr(port->id, &bind.sa.any) < 0 || port->id->verbs == NULL) {
+	if (port->cm->bind_addr(port->id, &bind.sa.any) < 0 || port->id->verbs == nullptr) {
 		cm_absent();
 		port->has_device = true;	/* It may only have lost the address. */
 		return refuse(why, 0, "no InfiniBand or RoCE device has the address %s", text);
@@ -145,7 +145,7 @@ memory_register(struct verbs_port *port, char why[VERBS_WHY_MAX])
 
 	port->slot_bytes = (SLOT_HEAD_BYTES + port->info.frame_bytes_max + 63) & ~(size_t) 63;
 	port->memory_bytes = slots * port->slot_bytes;
-	memory = mmap(NULL, port->memory_bytes, PROT_READ | PROT_WRITE,
+	memory = mmap(nullptr, port->memory_bytes, PROT_READ | PROT_WRITE,
 	    MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (memory == MAP_FAILED)
 		return refuse(why, errno, "there is no memory for frames");
@@ -155,7 +155,7 @@ memory_register(struct verbs_port *port, char why[VERBS_WHY_MAX])
 	port->receive.memory = port->memory + SEND_SLOTS * port->slot_bytes;
 	port->region = ibv_reg_mr(port->domain, memory, port->memory_bytes,
 	    (unsigned int) IBV_ACCESS_LOCAL_WRITE);
-	if (port->region == NULL)
+	if (port->region == nullptr)
 		return refuse(why, errno, "%s cannot register %zu bytes of memory; the limit of "
 		    "locked memory must allow them", port->info.name, port->memory_bytes);
 	return 0;
@@ -194,13 +194,13 @@ queues_make(struct verbs_port *port, char why[VERBS_WHY_MAX])
 	int r;
 
 	port->receive.channel = ibv_create_comp_channel(device);
-	if (port->receive.channel == NULL
+	if (port->receive.channel == nullptr
 	    || fcntl(port->receive.channel->fd, F_SETFL, O_NONBLOCK) < 0)
 		return refuse(why, errno, "%s has no channel for completions", port->info.name);
-	port->receive.completions = ibv_create_cq(device, (int) port->receive.slot_count, NULL,
+	port->receive.completions = ibv_create_cq(device, (int) port->receive.slot_count, nullptr,
 	    port->receive.channel, 0);
-	port->send.completions = ibv_create_cq(device, (int) SEND_REQUESTS, NULL, NULL, 0);
-	if (port->receive.completions == NULL || port->send.completions == NULL)
+	port->send.completions = ibv_create_cq(device, (int) SEND_REQUESTS, nullptr, nullptr, 0);
+	if (port->receive.completions == nullptr || port->send.completions == nullptr)
 		return refuse(why, errno, "%s has no room for completions", port->info.name);
 	r = queue_pair_make(port);
 	if (r < 0)
@@ -237,31 +237,31 @@ port_close(struct verbs_port *port)
 	/* A queue pair cannot be destroyed while it belongs to a group. */
 	if (port->join_tried)
 		(void) port->cm->leave_multicast(port->id, &port->group.sa.any);
-	if (port->id != NULL && port->id->qp != NULL)
+	if (port->id != nullptr && port->id->qp != nullptr)
 		port->cm->destroy_qp(port->id);
 	port_routes_clear(port, /* all= */ true);
 	port_routes_destroy(port);
 	if (port->receive.events > 0)
 		ibv_ack_cq_events(port->receive.completions, port->receive.events);
-	if (port->send.completions != NULL)
+	if (port->send.completions != nullptr)
 		(void) ibv_destroy_cq(port->send.completions);
-	if (port->receive.completions != NULL)
+	if (port->receive.completions != nullptr)
 		(void) ibv_destroy_cq(port->receive.completions);
-	if (port->receive.channel != NULL)
+	if (port->receive.channel != nullptr)
 		(void) ibv_destroy_comp_channel(port->receive.channel);
-	if (port->region != NULL)
+	if (port->region != nullptr)
 		(void) ibv_dereg_mr(port->region);
-	if (port->domain != NULL)
+	if (port->domain != nullptr)
 		(void) ibv_dealloc_pd(port->domain);
-	if (port->id != NULL)
+	if (port->id != nullptr)
 		(void) port->cm->destroy_id(port->id);
-	if (port->events != NULL)
+	if (port->events != nullptr)
 		port->cm->destroy_event_channel(port->events);
 	if (port->has_device)
 		cm_rest();
 	else
 		cm_forget();
-	if (port->memory != NULL)
+	if (port->memory != nullptr)
 		(void) munmap(port->memory, port->memory_bytes);
 	(void) munmap(port, sizeof *port);
 }
@@ -279,7 +279,7 @@ port_begin(struct verbs_port *port, const struct verbs_config *config, char why[
 		return r;
 	port->receive.slot_count = receive_slots(port);
 	port->domain = ibv_alloc_pd(port->id->verbs);
-	if (port->domain == NULL)
+	if (port->domain == nullptr)
 		return refuse(why, errno, "%s cannot make a protection domain", port->info.name);
 	r = memory_register(port, why);
 	if (r == 0)
@@ -301,12 +301,12 @@ port_open(const struct verbs_config *config, struct verbs_port **ret_port,
 	if (cm_is_down(config->local))
 		return -EAGAIN;
 	port = port_new();
-	if (port == NULL)
+	if (port == nullptr)
 		return refuse(why, ENOMEM, "there is no memory for a port");
 	port->session = config->session;
 	port->traffic_class = config->traffic_class;
 	port->service_level = config->service_level;
-	if (config->group != NULL)
+	if (config->group != nullptr)
 		port->group = *config->group;
 	r = port_begin(port, config, why);
 	if (r < 0) {
@@ -324,7 +324,7 @@ port_frame_bytes_max(const struct net_address *local, char why[VERBS_WHY_MAX])
 	struct verbs_port *port = port_new();
 	uint32_t bytes = 0;
 
-	if (port == NULL)
+	if (port == nullptr)
 		return 0;
 	if (device_find(port, local, why) == 0 && device_ask(port, local, why) == 0)
 		bytes = port->info.frame_bytes_max;

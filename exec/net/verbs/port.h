@@ -22,7 +22,7 @@
 #define RECEIVE_SLOTS		4096u
 #define RECEIVE_BATCH		32u
 
-_Static_assert(GRH_BYTES + VERBS_HEADER_BYTES <= SLOT_HEAD_BYTES, "room before the frame");
+static_assert(GRH_BYTES + VERBS_HEADER_BYTES <= SLOT_HEAD_BYTES, "room before the frame");
 
 struct verbs_route {
 	struct ibv_ah *handle;

@@ -33,7 +33,7 @@ slots_post(struct verbs_port *port, const struct ibv_wc *done, size_t count)
 		};
 		request[i] = (struct ibv_recv_wr) {
 			.wr_id = done[i].wr_id, .sg_list = &part[i], .num_sge = 1,
-			.next = i + 1 < count ? &request[i + 1] : NULL,
+			.next = i + 1 < count ? &request[i + 1] : nullptr,
 		};
 	}
 	return ibv_post_recv(port->id->qp, request, &refused);

@@ -20,17 +20,17 @@ route_make(struct verbs_port *port, struct ibv_ah_attr *way, uint32_t queue_pair
 
 	port_routes_destroy(port);
 	route = calloc(1, sizeof *route);
-	if (route == NULL)
-		return NULL;
+	if (route == nullptr)
+		return nullptr;
 	route->queue_pair = queue_pair;
 	route->key = key;
 	route->handle = ibv_create_ah(port->domain, way);
-	if (route->handle == NULL) {
+	if (route->handle == nullptr) {
 		int error = errno;
 
 		free(route);
 		errno = error;
-		return NULL;
+		return nullptr;
 	}
 	return route;
 }
@@ -67,9 +67,9 @@ port_group_route(struct verbs_port *port, const struct rdma_ud_param *group)
 void
 port_routes_destroy(struct verbs_port *port)
 {
-	struct verbs_route *route = __atomic_exchange_n(&port->unused, NULL, __ATOMIC_ACQUIRE);
+	struct verbs_route *route = __atomic_exchange_n(&port->unused, nullptr, __ATOMIC_ACQUIRE);
 
-	while (route != NULL) {
+	while (route != nullptr) {
 		struct verbs_route *next = route->next;
 
 		(void) ibv_destroy_ah(route->handle);
@@ -92,7 +92,7 @@ port_routes_clear(struct verbs_port *port, bool all)
 {
 	struct verbs_route **at = &port->retired;
 
-	while (*at != NULL) {
+	while (*at != nullptr) {
 		struct verbs_route *route = *at;
 
 		if (!all && route->free_after > port->send.completed) {

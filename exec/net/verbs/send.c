@@ -28,7 +28,7 @@ completions_take(struct verbs_port *port)
 				port->send.completed = done[i].wr_id;
 		}
 	} while (count == (int) RECEIVE_BATCH);
-	if (port->retired != NULL)
+	if (port->retired != nullptr)
 		port_routes_clear(port, /* all= */ false);
 }
 
@@ -61,14 +61,14 @@ static void
 requests_post(struct verbs_port *port)
 {
 	struct send_queue *queue = &port->send;
-	struct ibv_send_wr *refused = NULL;
+	struct ibv_send_wr *refused = nullptr;
 
 	if (queue->made == queue->posted)
 		return;
 	port->counts.tx_calls++;
 	burst_end(queue);
 	if (ibv_post_send(port->id->qp, &queue->request[(queue->posted + 1) % SEND_REQUESTS],
-	    &refused) != 0 && refused != NULL) {
+	    &refused) != 0 && refused != nullptr) {
 		port->counts.tx_dropped += queue->made - refused->wr_id + 1;
 		port->counts.failures++;
 	}

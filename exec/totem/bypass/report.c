@@ -40,7 +40,7 @@ report_send(struct totem *t, const struct wire_report *report, size_t to)
 void
 report_send_all(struct totem *t, const struct wire_report *report, struct nodebits but)
 {
-	uint32_t ids[TOTEM_NODES_MAX] = { 0 };
+	uint32_t ids[TOTEM_NODES_MAX] = {};
 	size_t count = 0;
 
 	for (size_t i = 0; i < t->ours->member_count; i++)

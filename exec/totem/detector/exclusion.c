@@ -155,7 +155,7 @@ missing_decide(const struct missing_evidence *e, uint64_t now_ns)
 	};
 	struct exclusion why;
 
-	_Static_assert(sizeof kinds / sizeof kinds[0] == MISSING_KIND_COUNT, "a kind has no rule");
+	static_assert(sizeof kinds / sizeof kinds[0] == MISSING_KIND_COUNT, "a kind has no rule");
 	/* M2.  The evidence must be from after the deadline, or the fault may have just ended. */
 	if (!e->is_current || e->seen_ns < e->deadline_ns)
 		return stays;

@@ -9,7 +9,7 @@
 #define MERGE_NS	(2 * SEC_NS)	/* Nodes need a moment to hear each other. */
 #define KNOCK_GAP_NS	(3 * SEC_NS)	/* A node that wants to join sends BEACONs more often. */
 
-_Static_assert(TOTEM_RULE_COUNT <= 64, "struct refusal has a bit for each rule");
+static_assert(TOTEM_RULE_COUNT <= 64, "struct refusal has a bit for each rule");
 
 static void
 reason_trace(struct totem *t, enum totem_trace_kind kind, uint32_t slot, struct totem_reason reason)
@@ -18,7 +18,7 @@ reason_trace(struct totem *t, enum totem_trace_kind kind, uint32_t slot, struct 
 	    .node = t->peer[slot].node_id, .reason = &reason };
 
 	cs_assert(reason.rule != TOTEM_RULE_NONE);
-	if (t->config.trace != NULL)
+	if (t->config.trace != nullptr)
 		t->config.trace(t->config.trace_host, &event);
 }
 

@@ -24,7 +24,7 @@ ms_between(uint64_t from_ns, uint64_t to_ns)
 static void
 findings_fill(const struct totem *t, struct wire_receipt *receipt)
 {
-	uint32_t observed[TOTEM_NODES_MAX] = { 0 }, count = 0;
+	uint32_t observed[TOTEM_NODES_MAX] = {}, count = 0;
 
 	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
 		if (missing_is_observed(t, slot))

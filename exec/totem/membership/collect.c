@@ -92,7 +92,7 @@ collect_send(struct totem *t, struct control *join)
 	const uint32_t collector = peers_lowest(t, &staying);
 	const size_t len = TOTEM_HEADER_BYTES + buf_written(&join->body);
 
-	if (join->frame == NULL)
+	if (join->frame == nullptr)
 		return;
 	send_seal(t, join->frame, len, WIRE_JOIN, WIRE_FLAG_COLLECTED);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)

@@ -20,7 +20,7 @@ beacon_send(struct totem *t, const struct peer *peer)
 	gather_status_fill(t, &status);
 	control = send_begin(t, WIRE_BEACON, WIRE_CONTROL_BYTES_MAX - TOTEM_HEADER_BYTES);
 	wire_status_put(&control.body, &status);
-	if (peer != NULL)
+	if (peer != nullptr)
 		(void) send_to_one(t, &control, peer->node_id);
 	else
 		send_to_all(t, &control);
@@ -61,7 +61,7 @@ merge_beacon_timer(struct totem *t)
 	if (t->state != TOTEM_OPERATIONAL)
 		return;
 	if (t->config.learn_peers)
-		beacon_send(t, NULL);
+		beacon_send(t, nullptr);
 	for (uint32_t slot = 1; slot < t->peer_count && !t->config.learn_peers; slot++) {
 		if (nodebits_has(&t->ours->set, slot))
 			continue;

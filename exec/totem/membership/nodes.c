@@ -256,7 +256,7 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 	}
 	totem_time_peek(t, now_ns);
 	t->config.timing = *timing;
-	totem_timing_fill(&t->config.timing, peers == NULL ? t->peer_count : count + 1);
+	totem_timing_fill(&t->config.timing, peers == nullptr ? t->peer_count : count + 1);
 	pace_apply(t);
 	/* The leases must be as long as the new time at once, or an outage would end them. */
 	for (uint32_t slot = 1; slot < t->peer_count && totem_verdict_ns(&t->timing) > before_ns;
@@ -268,7 +268,7 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 		t->peer[slot].paths.answers.cost_ns = 0;
 		stall_restart(t);
 	}
-	if (peers == NULL || (!t->list_changed && count == t->listed_count
+	if (peers == nullptr || (!t->list_changed && count == t->listed_count
 	    && memcmp(t->listed, peers, count * sizeof peers[0]) == 0))
 		return 0;
 	memcpy(t->listed, peers, count * sizeof peers[0]);

@@ -37,7 +37,7 @@ clique(struct totem *t, const uint32_t *order, size_t count, bool self_first)
 struct nodebits
 propose_set(struct totem *t)
 {
-	uint32_t order[TOTEM_NODES_MAX], degree[TOTEM_NODES_MAX] = { 0 };
+	uint32_t order[TOTEM_NODES_MAX], degree[TOTEM_NODES_MAX] = {};
 	struct nodebits set;
 	size_t count = 0;
 

@@ -215,7 +215,7 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 	const size_t frame_len = TOTEM_HEADER_BYTES + len;
 	struct wire_data old_frame;
 	uint32_t slot;
-	uint8_t *bytes = NULL;
+	uint8_t *bytes = nullptr;
 
 	/* Each member answers a test message with its own, which tests the other direction. */
 	if (len == sizeof test_message && memcmp(data, test_message, len) == 0) {
@@ -235,7 +235,7 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 		return;
 	if (store_fits(&old->store, old_frame.seq) && frame_len <= t->pool.frame_bytes)
 		bytes = store_add(&old->store, old_frame.seq, old_frame.origin, frame_len);
-	if (bytes == NULL)	/* no correct member sends such a frame, or memory is short */
+	if (bytes == nullptr)	/* no correct member sends such a frame, or memory is short */
 		t->recovery.incomplete = true;
 	else
 		memcpy(bytes + TOTEM_HEADER_BYTES, data, len);

@@ -9,7 +9,7 @@
 #define HEAD_BYTES	(TOTEM_HEADER_BYTES + WIRE_RING_ID_BYTES + 2u)
 #define NARROW_BYTES	(TOTEM_FRAME_BYTES_NARROW - HEAD_BYTES)
 
-_Static_assert(WIRE_INFO_BYTES_MAX / NARROW_BYTES + 1 < 64, "segments are counted in 64 bits");
+static_assert(WIRE_INFO_BYTES_MAX / NARROW_BYTES + 1 < 64, "segments are counted in 64 bits");
 
 void
 segments_send(struct totem *t, enum wire_type type, size_t len, const uint32_t *to, size_t count)

@@ -7,14 +7,14 @@
  */
 #include "exec/totem/wire/wire.h"
 
-_Static_assert(TOTEM_HEADER_BYTES == 40, "wire_seal() writes 40 bytes");
-_Static_assert(TOTEM_HEADER_BYTES + 48 + 6 * TOTEM_NODES_MAX + TOTEM_TAG_BYTES
+static_assert(TOTEM_HEADER_BYTES == 40, "wire_seal() writes 40 bytes");
+static_assert(TOTEM_HEADER_BYTES + 48 + 6 * TOTEM_NODES_MAX + TOTEM_TAG_BYTES
     <= TOTEM_FRAME_BYTES_MIN, "a status of all nodes fits in the smallest frame");
-_Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * TOTEM_RTR_RANGES_MAX + TOTEM_TAG_BYTES
+static_assert(TOTEM_HEADER_BYTES + 64 + 9 * TOTEM_RTR_RANGES_MAX + TOTEM_TAG_BYTES
     <= TOTEM_FRAME_BYTES_MIN, "a full token fits in the smallest frame");
-_Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * WIRE_RANGES_MADE <= TOTEM_FRAME_BYTES_NARROW,
+static_assert(TOTEM_HEADER_BYTES + 64 + 9 * WIRE_RANGES_MADE <= TOTEM_FRAME_BYTES_NARROW,
     "a token with the requests that members add passes a narrow path");
-_Static_assert(TOTEM_HEADER_BYTES + WIRE_REPORT_BYTES_MAX <= TOTEM_FRAME_BYTES_NARROW,
+static_assert(TOTEM_HEADER_BYTES + WIRE_REPORT_BYTES_MAX <= TOTEM_FRAME_BYTES_NARROW,
     "a report passes a narrow path");
 
 #define TYPE_AT		5u
@@ -25,7 +25,7 @@ struct pass {			/* one of the two is NULL */
 	struct buf_reader *in;
 };
 
-#define FIELD(pass, type, field) ((pass).out != NULL ? buf_put_##type((pass).out, field) \
+#define FIELD(pass, type, field) ((pass).out != nullptr ? buf_put_##type((pass).out, field) \
 	: (void) ((field) = buf_get_##type((pass).in)))
 
 /* Computes the checksum of a frame as if its checksum field were zero. */
@@ -176,7 +176,7 @@ wire_data_get(const uint8_t *body, size_t len, struct wire_data *data)
 static void
 ring_id_pass(struct pass p, struct totem_ring_id *id)
 {
-	if (p.out != NULL)
+	if (p.out != nullptr)
 		wire_ring_id_put(p.out, id);
 	else
 		*id = wire_ring_id_get(p.in);
@@ -281,7 +281,7 @@ static void
 ids_pass(struct pass p, uint32_t ids[TOTEM_NODES_MAX], uint16_t *count)
 {
 	FIELD(p, u16, *count);
-	if (p.in != NULL && *count > TOTEM_NODES_MAX)
+	if (p.in != nullptr && *count > TOTEM_NODES_MAX)
 		p.in->failed = true;
 	for (size_t i = 0; i < *count && i < TOTEM_NODES_MAX; i++)
 		FIELD(p, u32, ids[i]);
@@ -506,7 +506,7 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *probe)
 {
 	struct buf_reader in = buf_reader(body, len);
 
-	*probe = (struct wire_probe) { 0 };
+	*probe = (struct wire_probe) {};
 	probe_pass((struct pass) { .in = &in }, probe, len);
 	return buf_reader_ok(&in);
 }

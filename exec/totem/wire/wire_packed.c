@@ -38,16 +38,16 @@ wire_packed_pass(struct buf_writer *out, struct buf_reader *in, struct wire_comm
 	uint64_t step[FIELD_COUNT] = { (uint64_t) m->node_id - before->node_id - 1,
 		m->epoch - before->epoch, (uint64_t) m->group - before->group,
 		(uint64_t) m->aru - before->aru, (uint64_t) m->high - before->high };
-	uint8_t mask = in != NULL ? buf_get_u8(in) : 0;
+	uint8_t mask = in != nullptr ? buf_get_u8(in) : 0;
 
-	for (enum field i = 0; i < FIELD_COUNT && out != NULL; i++)
+	for (enum field i = 0; i < FIELD_COUNT && out != nullptr; i++)
 		mask |= (uint8_t) ((step[i] != 0) << i);
-	if (out != NULL)
+	if (out != nullptr)
 		buf_put_u8(out, mask);
 	for (enum field i = 0; i < FIELD_COUNT; i++)
 		if ((mask >> i & 1) == 0)
 			step[i] = 0;
-		else if (out != NULL)
+		else if (out != nullptr)
 			step_put(out, step[i]);
 		else
 			step[i] = step_get(in);

@@ -9,7 +9,7 @@
 #define FINDING_BYTES	13u
 #define FLAG_QUERY	1u
 
-_Static_assert(FIXED_BYTES + WIRE_FINDINGS_MAX * FINDING_BYTES <= WIRE_PROBE_WISH_BYTES,
+static_assert(FIXED_BYTES + WIRE_FINDINGS_MAX * FINDING_BYTES <= WIRE_PROBE_WISH_BYTES,
     "a receipt is no larger than a probe");
 
 void

@@ -128,7 +128,7 @@ struct cfg_wire_ignore {
 	uint32_t zero;
 };
 
-_Static_assert(sizeof(struct cfg_wire_nodes) == 32, "same layout for 32 and 64 bits");
-_Static_assert(sizeof(struct cfg_wire_node) == 408, "same layout for 32 and 64 bits");
-_Static_assert(sizeof(struct cfg_wire_link) == 160, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct cfg_wire_nodes) == 32, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct cfg_wire_node) == 408, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct cfg_wire_link) == 160, "same layout for 32 and 64 bits");
 #endif

@@ -116,6 +116,6 @@ cmap_wire_fill(uint32_t len, uint32_t multiple)
 	return (len + multiple - 1u) & ~(multiple - 1u);
 }
 
-_Static_assert(sizeof(struct cmap_wire_ask) == 16, "same layout for 32 and 64 bits");
-_Static_assert(sizeof(struct cmap_wire_change) == 32, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct cmap_wire_ask) == 16, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct cmap_wire_change) == 32, "same layout for 32 and 64 bits");
 #endif

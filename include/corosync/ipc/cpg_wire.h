@@ -142,11 +142,11 @@ struct cpg_wire_totem {
 	/* uint32_t node_id[member_count] */
 };
 
-_Static_assert(sizeof(struct cpg_wire_name) == 132, "no padding");
-_Static_assert(sizeof(struct cpg_wire_entry) == 140, "no padding");
-_Static_assert(sizeof(struct cpg_wire_address) == 12, "no padding");
-_Static_assert(sizeof(struct cpg_wire_iterate) == 280, "no padding");
-_Static_assert(sizeof(struct cpg_wire_page) == 16 + 16 * 140, "no padding");
-_Static_assert(sizeof(struct cpg_wire_confchg) == 144, "no padding");
-_Static_assert(sizeof(struct cpg_wire_totem) == 16, "no padding");
+static_assert(sizeof(struct cpg_wire_name) == 132, "no padding");
+static_assert(sizeof(struct cpg_wire_entry) == 140, "no padding");
+static_assert(sizeof(struct cpg_wire_address) == 12, "no padding");
+static_assert(sizeof(struct cpg_wire_iterate) == 280, "no padding");
+static_assert(sizeof(struct cpg_wire_page) == 16 + 16 * 140, "no padding");
+static_assert(sizeof(struct cpg_wire_confchg) == 144, "no padding");
+static_assert(sizeof(struct cpg_wire_totem) == 16, "no padding");
 #endif

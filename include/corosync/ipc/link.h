@@ -91,9 +91,9 @@ struct ipc_page {		/* the beginning of the memory */
 	uint32_t send_lock;		/* enum ipc_lock */
 	uint32_t knows_armed_at;	/* always 1; libraries may read it before IPC_ARMED_AT */
 };
-_Static_assert(sizeof(struct ipc_page) <= IPC_PAGE_BYTES, "the page holds it");
-_Static_assert(sizeof(struct ipc_page) == 276, "same layout for 32 and 64 bits");
-_Static_assert(IPC_CALL_RESERVE_BYTES <= IPC_RING_SMALL_BYTES / 2, "a call always fits");
+static_assert(sizeof(struct ipc_page) <= IPC_PAGE_BYTES, "the page holds it");
+static_assert(sizeof(struct ipc_page) == 276, "same layout for 32 and 64 bits");
+static_assert(IPC_CALL_RESERVE_BYTES <= IPC_RING_SMALL_BYTES / 2, "a call always fits");
 
 /* Positions are multiples of 8, so the word has room for both. */
 static inline uint32_t
@@ -124,7 +124,7 @@ ipc_name(char *name, size_t size, const char *service, const char *instance)
 {
 	int len;
 
-	if (instance == NULL || instance[0] == '\0')
+	if (instance == nullptr || instance[0] == '\0')
 		len = snprintf(name, size, "%s", service);
 	else
 		len = snprintf(name, size, "%s.%s", service, instance);

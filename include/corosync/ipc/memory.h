@@ -43,7 +43,7 @@ ipc_memory_new(size_t size)
 static inline int
 ipc_memory_send(int fd, void *data, size_t len, int memory_fd, int flags)
 {
-	union ipc_memory_control control = { .bytes = { 0 } };
+	union ipc_memory_control control = { .bytes = {} };
 	struct iovec iov = { .iov_base = data, .iov_len = len };
 	struct msghdr message = { .msg_iov = &iov, .msg_iovlen = 1 };
 	ssize_t n;

@@ -8,7 +8,6 @@
 #ifndef COROSYNC_IPC_OPERATOR_WIRE_H
 #define COROSYNC_IPC_OPERATOR_WIRE_H
 #include <endian.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -57,6 +57,6 @@ struct quorum_wire_quorum {
 	uint32_t zero;
 };
 
-_Static_assert(sizeof(struct quorum_wire_nodes) == 24, "same layout for 32 and 64 bits");
-_Static_assert(sizeof(struct quorum_wire_quorum) == 24, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct quorum_wire_nodes) == 24, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct quorum_wire_quorum) == 24, "same layout for 32 and 64 bits");
 #endif

@@ -23,7 +23,6 @@
 #ifndef COROSYNC_IPC_RING_H
 #define COROSYNC_IPC_RING_H
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -44,7 +43,7 @@ struct ipc_ring_shared {	/* each side's words on a cache line of their own */
 	uint32_t consumer_wish;	/* the consumer sleeps */
 	uint32_t fill_consumer[14];
 };
-_Static_assert(sizeof(struct ipc_ring_shared) == 128, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct ipc_ring_shared) == 128, "same layout for 32 and 64 bits");
 
 struct ipc_ring {
 	struct ipc_ring_shared *shared;

@@ -66,5 +66,5 @@ struct sam_wire_pong {
 	uint32_t zero;
 };
 
-_Static_assert(sizeof(struct sam_wire_process) == 176, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct sam_wire_process) == 176, "same layout for 32 and 64 bits");
 #endif

@@ -12,7 +12,6 @@
 #ifndef COROSYNC_IPC_SOCKET_FILE_H
 #define COROSYNC_IPC_SOCKET_FILE_H
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/socket.h>
 #include <sys/un.h>

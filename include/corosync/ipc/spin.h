@@ -7,7 +7,6 @@
  */
 #ifndef COROSYNC_IPC_SPIN_H
 #define COROSYNC_IPC_SPIN_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #define IPC_SPIN_MISSES_MAX	8u

@@ -114,7 +114,7 @@ struct vq_wire_expected {
 	uint32_t zero;
 };
 
-_Static_assert(sizeof(struct vq_wire_device) == 272, "same layout for 32 and 64 bits");
-_Static_assert(sizeof(struct vq_wire_info) == 304, "same layout for 32 and 64 bits");
-_Static_assert(sizeof(struct vq_wire_nodes) == 24, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct vq_wire_device) == 272, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct vq_wire_info) == 304, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct vq_wire_nodes) == 24, "same layout for 32 and 64 bits");
 #endif

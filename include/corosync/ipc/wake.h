@@ -17,7 +17,6 @@
  */
 #ifndef COROSYNC_IPC_WAKE_H
 #define COROSYNC_IPC_WAKE_H
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <corosync/ipc/ring.h>

@@ -37,6 +37,6 @@ clock_sleep(uint64_t ns)
 {
 	const struct timespec span = clock_timespec(ns);
 
-	(void) nanosleep(&span, NULL);
+	(void) nanosleep(&span, nullptr);
 }
 #endif

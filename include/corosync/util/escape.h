@@ -41,8 +41,8 @@ text_is_escape(const uint8_t *text, size_t len)
 	static const char digits[] = "0123456789ABCDEF";
 
 	return len >= TEXT_ESCAPE_BYTES && text[0] == '\\' && text[1] == 'x'
-	    && memchr(digits, text[2], sizeof digits - 1) != NULL
-	    && memchr(digits, text[3], sizeof digits - 1) != NULL;
+	    && memchr(digits, text[2], sizeof digits - 1) != nullptr
+	    && memchr(digits, text[3], sizeof digits - 1) != nullptr;
 }
 
 /* C0, DEL and C1, and the characters of Unicode that end a line or change its direction. */

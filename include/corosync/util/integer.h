@@ -7,7 +7,6 @@
 #ifndef COROSYNC_UTIL_INTEGER_H
 #define COROSYNC_UTIL_INTEGER_H
 #include <errno.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

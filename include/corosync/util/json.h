@@ -35,7 +35,7 @@ json_require(bool has_memory)
 static inline json_object *
 json_checked(json_object *value)
 {
-	json_require(value != NULL);
+	json_require(value != nullptr);
 	return value;
 }
 
@@ -60,7 +60,7 @@ json_new_escaped(enum text_rules rules, const char *text, size_t len)
 	if (text_plain_len(text, len) == len)
 		return json_checked(json_object_new_string_len(len > 0 ? text : "", (int) len));
 	escaped = malloc((size_t) size);
-	json_require(escaped != NULL);
+	json_require(escaped != nullptr);
 	for (size_t at = 0; at < len;) {
 		const struct text_piece piece = text_piece_next(rules | TEXT_KEEP_CONTROLS,
 		    text + at, len - at);
@@ -110,7 +110,7 @@ json_new_decimal(const char *format, ...)
 	va_start(arguments, format);
 	(void) vsnprintf(digits, sizeof digits, format, arguments);
 	va_end(arguments);
-	return json_checked(json_object_new_double_s(strtod(digits, NULL), digits));
+	return json_checked(json_object_new_double_s(strtod(digits, nullptr), digits));
 }
 
 /* --- members and elements: the parent takes the value, and NULL is null --- */
@@ -200,7 +200,7 @@ json_write(FILE *to, json_object *value, enum json_style style)
 	const uint8_t *text = (const uint8_t *) json_object_to_json_string_length(value, flags,
 	    &len);
 
-	json_require(text != NULL);
+	json_require(text != nullptr);
 	for (size_t at = 0; at < len; at++) {
 		size_t size;
 

@@ -6,7 +6,6 @@
 #ifndef COROSYNC_UTIL_PROC_H
 #define COROSYNC_UTIL_PROC_H
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -33,9 +32,10 @@ static inline bool
 proc_path_beside(const char *name, char *ret_path, size_t size)
 {
 	const ssize_t len = readlink("/proc/self/exe", ret_path, size);
-	char *slash = len > 0 && (size_t) len < size ? memrchr(ret_path, '/', (size_t) len) : NULL;
+	char *slash = len > 0 && (size_t) len < size
+	    ? memrchr(ret_path, '/', (size_t) len) : nullptr;
 
-	if (slash == NULL || size - (size_t) (slash + 1 - ret_path) <= strlen(name))
+	if (slash == nullptr || size - (size_t) (slash + 1 - ret_path) <= strlen(name))
 		return false;
 	memcpy(slash + 1, name, strlen(name) + 1);
 	return true;

@@ -7,7 +7,6 @@
 #ifndef COROSYNC_UTIL_TEXT_H
 #define COROSYNC_UTIL_TEXT_H
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -18,7 +17,7 @@ struct text {
 };
 
 /* An empty text with a buffer of its own, which lasts until the end of the enclosing block. */
-#define TEXT_NEW(bytes)	{ .str = (char [bytes]) { 0 }, .size = (bytes) }
+#define TEXT_NEW(bytes)	{ .str = (char [bytes]) {}, .size = (bytes) }
 
 /* Continues the string that is in the buffer. */
 static inline struct text

@@ -32,13 +32,13 @@ status_answer(struct answers *answers, const struct core *core)
 		    : core->awaits_lost && core->round.open,
 		[REPORT_DOUBT] = core->doubt, [REPORT_USER] = answers->user + 1,
 		[REPORT_SETTLED] = !core->stopped && core->view.synced && core->view.settled
-		    && !core->electorate.founding && core->backup.data == NULL,
+		    && !core->electorate.founding && core->backup.data == nullptr,
 		[REPORT_HOLDS] = core->holds,
 		[REPORT_RIVALLED] = core->awaits_choice && !core->stopped,
 		[REPORT_SNAPSHOT_HANGS] = core->offer.in_callback
 		    && (core->health.hangs & HEALTH_PROGRAM_HANGS) != 0,
 		[REPORT_MEMBERS_SERIAL] = core->members_serial,
-		[REPORT_NO_BACKUP] = core->backup.data == NULL && !core->backup_is_used,
+		[REPORT_NO_BACKUP] = core->backup.data == nullptr && !core->backup_is_used,
 		[REPORT_LAGGING] = core->backlog.lag.lasts,
 		[REPORT_BEHIND] = core->backlog.behind.lasts,
 		[REPORT_NODES] = core->each_node ? most(voters->size, voters->weighted_nodes) : 0,
@@ -97,9 +97,9 @@ read_answer(struct answers *answers, struct core *core, uint64_t now_ns)
 	const uint64_t room = least(head->total != 0 ? head->total : NEVER, OPERATOR_PIECE_BYTES);
 
 	head->total = error == CS_ERR_BUSY;
-	if (snapshot == NULL && head->offset == 0)
+	if (snapshot == nullptr && head->offset == 0)
 		return error == CS_ERR_FAILED_OPERATION ? error : CS_ERR_TRY_AGAIN;
-	if (snapshot == NULL || head->offset > snapshot->total)
+	if (snapshot == nullptr || head->offset > snapshot->total)
 		return CS_ERR_NOT_EXIST;
 	head->position = snapshot->index;
 	head->serial = snapshot->serial;
@@ -124,10 +124,11 @@ write_answer(struct answers *answers, struct core *core, const void *data, size_
 		*upload = (struct snapshot) { .serial = head->serial, .total = head->total };
 		if (head->total < SIZE_MAX / 2)
 			upload->data = core->settings.snapshot_alloc((size_t) head->total);
-		if (upload->data == NULL)
+		if (upload->data == nullptr)
 			return CS_ERR_NO_MEMORY;
 	}
-	if (upload->data == NULL || head->serial != upload->serial || head->offset != upload->filled
+	if (upload->data == nullptr || head->serial != upload->serial
+	    || head->offset != upload->filled
 	    || len > upload->total - upload->filled)
 		return CS_ERR_BUSY;
 	memcpy(upload->data + upload->filled, data, len);
@@ -140,7 +141,7 @@ write_answer(struct answers *answers, struct core *core, const void *data, size_
 		return CS_ERR_NOT_EXIST;
 	}
 	error = core_replace(core, upload->data, (size_t) upload->total);
-	upload->data = NULL;
+	upload->data = nullptr;
 	if (error == CS_OK)
 		core->backup_spares = head->position != 0;
 	return error;

@@ -195,7 +195,7 @@ backlog_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t 
 	    1 + own_position(core) };
 
 	if (note_time(core) > due_ns)
-		return NULL;
+		return nullptr;
 	backlog->told = note.value;
 	backlog->told_ns = now_ns;
 	backlog->told_count = recent_add(&backlog->all, backlog->untold_count, now_ns);
@@ -210,7 +210,7 @@ lag_watch(const struct core *core, struct lag *lag, uint64_t target, uint64_t li
     uint64_t now_ns)
 {
 	if (own_position(core) >= target || core->failed != 0) {
-		*lag = (struct lag) { 0 };
+		*lag = (struct lag) {};
 		return;
 	}
 	if (own_position(core) >= lag->index) {
@@ -232,7 +232,7 @@ backlog_tick(struct core *core, uint64_t now_ns)
 
 	if (core->view.synced)
 		window_move(core, now_ns);
-	if (core->requests.unsent == NULL || core->status.state != REPLICA_READY)
+	if (core->requests.unsent == nullptr || core->status.state != REPLICA_READY)
 		backlog->held_ns = 0;
 	else if (backlog->held_ns == 0 && backlog->ahead >= backlog->window)
 		backlog->held_ns = now_ns;

@@ -185,7 +185,7 @@ check_deliver(struct core *core, uint64_t sender, const struct wire_note *note, 
 		struct voter *voter = voters_find(voters, sender);
 
 		check->next_ns = now_ns + CHECK_PAUSE_NS;
-		if (voter != NULL) {
+		if (voter != nullptr) {
 			voter->hash = note->value;
 			voter->is_unconfirmed = note->kind == NOTE_COPY_DIGEST;
 		}
@@ -217,7 +217,7 @@ check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 	if (check->state != CHECK_MADE) {
 		if (!core->settings.digests || check->state != CHECK_NONE || now_ns < check->next_ns
 		    || !check_may_open(core, now_ns))
-			return NULL;
+			return nullptr;
 		note = (struct wire_note) { NOTE_CHECK, check->count + 1, 0 };
 	}
 	check->state = CHECK_NONE;

@@ -42,7 +42,7 @@ static replica_closed_t
 result_find(struct core *core)
 {
 	struct voters *set = core->electorate.set;
-	const bool votes = voters_find(&set[NEW], core->settings.id) != NULL;
+	const bool votes = voters_find(&set[NEW], core->settings.id) != nullptr;
 	bool alone = core->member_count == 1 && core->whole;
 
 	if (core->status.cause == REPLICA_CAUSE_VANISHED)

@@ -33,7 +33,7 @@ core_free(struct core *core)
 
 	round_forget(core, 0);
 	requests_end(core, NEVER, true);
-	while ((request = STAILQ_FIRST(&core->requests.ended)) != NULL) {
+	while ((request = STAILQ_FIRST(&core->requests.ended)) != nullptr) {
 		STAILQ_REMOVE_HEAD(&core->requests.ended, link);
 		free(request);
 	}
@@ -74,7 +74,7 @@ core_note(const struct core *core, const char *format, ...)
 	va_start(arguments, format);
 	(void) vsnprintf(text, sizeof text, format, arguments);
 	va_end(arguments);
-	if (core->settings.note != NULL)
+	if (core->settings.note != nullptr)
 		core->settings.note(core, text);
 }
 
@@ -180,7 +180,7 @@ core_replace(struct core *core, void *data, size_t len)
 	struct snapshot backup = { .data = data, .total = len, .filled = len,
 	    .serial = core->run_id + ++core->offer.made_count };
 
-	if (core->stopped || core->backup.data != NULL || core->member_count == 0) {
+	if (core->stopped || core->backup.data != nullptr || core->member_count == 0) {
 		snapshot_drop(core, &backup);
 		return core->stopped ? CS_ERR_FAILED_OPERATION : CS_ERR_TRY_AGAIN;
 	}
@@ -194,7 +194,7 @@ core_replace(struct core *core, void *data, size_t len)
 void
 core_replace_withdraw(struct core *core)
 {
-	if (core->backup.data == NULL)
+	if (core->backup.data == nullptr)
 		return;
 	core->backup_ns = NEVER;
 	core->round_due = true;
@@ -208,7 +208,7 @@ entries_are_valid(struct reader reader)
 	struct wire_entry entry;
 
 	while (reader.left > 0)
-		if (wire_entry_get(&reader, &entry) == NULL)
+		if (wire_entry_get(&reader, &entry) == nullptr)
 			return false;
 	return true;
 }
@@ -299,7 +299,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 		    || (head->type == WIRE_ENTRIES && !entries_are_valid(body)))
 			return false;
 		core->view.newcomers |= head->type == WIRE_WANT
-		    && voters_find(&electorate->set[NEW], head->sender) == NULL;
+		    && voters_find(&electorate->set[NEW], head->sender) == nullptr;
 		if (transfer.to == core->settings.id && head->type == WIRE_WANT)
 			offer_deliver(core, head->sender, &transfer, now_ns);
 		else if (transfer.to == core->settings.id)
@@ -367,26 +367,26 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 {
 	uint8_t *end = health_output(core, head, at);
 
-	if (end == NULL)
+	if (end == nullptr)
 		end = backlog_output(core, head, at, now_ns, now_ns);
-	if (end == NULL)
+	if (end == nullptr)
 		end = requests_output(core, head, at);
-	if (end == NULL)
+	if (end == nullptr)
 		end = lease_output(core, head, at, now_ns);
-	if (end == NULL)
+	if (end == nullptr)
 		end = fetch_output(core, head, at, now_ns);
-	if (end == NULL)
+	if (end == nullptr)
 		end = check_output(core, head, at, now_ns);
-	if (end == NULL && core->view.synced && now_ns >= core->view.ack_ns) {
+	if (end == nullptr && core->view.synced && now_ns >= core->view.ack_ns) {
 		head->type = WIRE_ACK;
 		end = backlog_output(core, head, at, NEVER - 1, now_ns);
-		end = end != NULL ? end : at;
+		end = end != nullptr ? end : at;
 	}
-	if (end == NULL)
+	if (end == nullptr)
 		end = offer_output(core, head, at, now_ns);
-	if (end == NULL)
+	if (end == nullptr)
 		end = health_output(core, head, at);	/* An offer may have claimed the turn. */
-	if (end != NULL && core->view.synced) {
+	if (end != nullptr && core->view.synced) {
 		head->ack = core->view.last_ack = durable_ack(core);
 		head->echo = core->lease.echo;
 		core->view.ack_ns = NEVER;
@@ -404,9 +404,9 @@ core_output(struct core *core, uint8_t *buffer, uint64_t now_ns)
 	if (core->stopped || core->member_count == 0)
 		return 0;
 	end = round_output(core, &head, buffer + sizeof head, now_ns);
-	if (end == NULL && core->view.active)
+	if (end == nullptr && core->view.active)
 		end = view_output(core, &head, buffer + sizeof head, now_ns);
-	if (end == NULL)
+	if (end == nullptr)
 		return 0;
 	(void) wire_put(buffer, &head, sizeof head);
 	return (size_t) (end - buffer);
@@ -447,8 +447,8 @@ invariants_assert(const struct core *core)
 	assert(!core->settings.durable
 	    || (core->log.base <= core->disk.taken && core->disk.taken <= core->log.end));
 	assert(core->failed == 0 || core->failed == core->applied + 1);
-	assert(core->fetch.draft.data == NULL || core->fetch.snapshot.data == NULL);
-	assert((core->restoring == RESTORE_DUE) == (core->restore.data != NULL));
+	assert(core->fetch.draft.data == nullptr || core->fetch.snapshot.data == nullptr);
+	assert((core->restoring == RESTORE_DUE) == (core->restore.data != nullptr));
 	assert(!view->active || (!core->round.open && core->round.term == core->promised));
 	assert(!view->synced || (view->active && core->log_term == core->promised));
 	assert(!view->synced || (core->origin == view->origin && view->start <= core->log.end));

@@ -19,7 +19,7 @@
 #define PATIENCE_DOUBLINGS_MAX	24		/* which gives 16 years */
 #define LATE_ACK_NS		(5 * MS_NS)	/* when the sender of a command does not need it */
 #define CORE_STATE_BYTES_MAX	8192u
-#define REASON_BYTES	sizeof ((struct replica_status *) NULL)->reason
+#define REASON_BYTES	sizeof ((struct replica_status *) nullptr)->reason
 
 struct voter {
 	uint64_t id, nodeid, traits;

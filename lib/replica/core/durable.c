@@ -64,7 +64,7 @@ promises_load(struct core *core, const struct hello *hello, const struct stored 
 bool
 core_state_read(struct core *core, struct reader state, struct reader annex)
 {
-	struct hello hello = { 0 };
+	struct hello hello = {};
 	struct stored stored;
 	uint64_t seen_history = 0;
 

@@ -80,10 +80,10 @@ candidate_weigh(const struct round *round, const struct hello *hello, struct ver
 {
 	struct verdict next = { .elected = hello, .source = rivals_extend(round, hello) };
 
-	next.contested = rival_find(round, next.source) != NULL;
+	next.contested = rival_find(round, next.source) != nullptr;
 	if (next.contested && !rivals_yield(round, &next))
 		return;
-	if (verdict->source == NULL || (next.contested == verdict->contested
+	if (verdict->source == nullptr || (next.contested == verdict->contested
 	    ? hello_is_better(hello, verdict->elected) : verdict->contested))
 		*verdict = next;
 }
@@ -97,7 +97,7 @@ descendant_decide(const struct core *core, struct verdict *verdict)
 
 	if (round->hello_count < core->member_count || round_count(round, HELLO_CHOSEN) > 0)
 		return;
-	for (uint32_t i = 0; i < round->hello_count && verdict->source == NULL; i++) {
+	for (uint32_t i = 0; i < round->hello_count && verdict->source == nullptr; i++) {
 		const struct hello *hello = round->hello[i];
 
 		if (hello_is_elected(round, hello) && rivals_are_ancestors(round, hello)) {
@@ -124,19 +124,19 @@ round_first(const struct round *round, uint64_t flags)
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_has(round->hello[i], flags))
 			return round->hello[i];
-	return NULL;
+	return nullptr;
 }
 
 /* The newest state, or the newest one that continues the choice of the operator. */
 static const struct hello *
 survivor_find(const struct round *round, const struct hello *chosen)
 {
-	const struct hello *best = chosen != NULL ? chosen : round->hello[0];
+	const struct hello *best = chosen != nullptr ? chosen : round->hello[0];
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
-		if (chosen != NULL && !hello_follows(chosen, hello))
+		if (chosen != nullptr && !hello_follows(chosen, hello))
 			continue;
 		if (hello_is_void(hello) != hello_is_void(best)
 		    ? hello_is_void(best) : hello_is_better(hello, best))
@@ -187,12 +187,12 @@ founding_decide(const struct core *core, struct verdict *verdict)
 	const struct hello *best = survivor_find(round, chosen);
 
 	verdict->best = best;
-	verdict->contested = rival_find(round, best) != NULL;
-	if (verdict->contested && chosen == NULL)
+	verdict->contested = rival_find(round, best) != nullptr;
+	if (verdict->contested && chosen == nullptr)
 		verdict->lacks = LACKS_CHOICE;
-	else if ((restarter != NULL ? restart_is_possible : start_is_possible)(core, verdict))
-		verdict->source = best->says.origin == 0 && restarter != NULL ? restarter : best;
-	verdict->founds = verdict->source != NULL;
+	else if ((restarter != nullptr ? restart_is_possible : start_is_possible)(core, verdict))
+		verdict->source = best->says.origin == 0 && restarter != nullptr ? restarter : best;
+	verdict->founds = verdict->source != nullptr;
 }
 
 /* A member that has not answered would be left with another history. */
@@ -216,21 +216,21 @@ election_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	*verdict = (struct verdict) { 0 };
+	*verdict = (struct verdict) {};
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_is_elected(round, round->hello[i]))
 			candidate_weigh(round, round->hello[i], verdict);
 	replacement_decide(core, verdict);
 	descendant_decide(core, verdict);
-	if (verdict->source == NULL && round->hello_count > 0)
+	if (verdict->source == nullptr && round->hello_count > 0)
 		founding_decide(core, verdict);
-	return verdict->source != NULL;
+	return verdict->source != nullptr;
 }
 
 const struct hello *
 election_base(const struct verdict *verdict)
 {
-	return verdict->elected != NULL ? verdict->elected : verdict->source;
+	return verdict->elected != nullptr ? verdict->elected : verdict->source;
 }
 
 /* The last voters then take part as the old ones, so they must not be changing themselves. */
@@ -238,7 +238,7 @@ bool
 election_is_swift(const struct verdict *verdict)
 {
 	return verdict->replaces
-	    && (verdict->elected == NULL || verdict->elected->electorate.set[OLD].count == 0);
+	    && (verdict->elected == nullptr || verdict->elected->electorate.set[OLD].count == 0);
 }
 
 /* Empty replicas all take the state of one, so that they cannot start with different ones. */
@@ -272,7 +272,7 @@ voters_fill(struct voters *next, const struct voters *last, const struct round *
 
 			for (uint32_t k = 0; k < present; k++)
 				replaced |= next->voter[k].nodeid == voter->nodeid;
-			if ((pass == 1 || !replaced) && round_hello(round, voter->id) == NULL)
+			if ((pass == 1 || !replaced) && round_hello(round, voter->id) == nullptr)
 				voters_add(next, voter->id, voter->nodeid, voter->traits);
 		}
 }
@@ -281,7 +281,7 @@ voters_fill(struct voters *next, const struct voters *last, const struct round *
 static void
 voters_admit(struct voters *next, const struct round *round, const struct verdict *verdict)
 {
-	const struct hello *elected = verdict->elected, *heir = NULL;
+	const struct hello *elected = verdict->elected, *heir = nullptr;
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
@@ -294,10 +294,10 @@ voters_admit(struct voters *next, const struct round *round, const struct verdic
 		    ? !verdict->contested || hello_fits(hello, verdict->source, true)
 		    : !barred && (voted || election_is_synced(verdict, hello)))
 			voters_add(next, hello->id, hello->nodeid, 0);
-		if (voted && (heir == NULL || hello_is_better(hello, heir)))
+		if (voted && (heir == nullptr || hello_is_better(hello, heir)))
 			heir = hello;
 	}
-	if (next->count == 0 && heir != NULL)
+	if (next->count == 0 && heir != nullptr)
 		voters_add(next, heir->id, heir->nodeid, 0);
 }
 
@@ -309,9 +309,9 @@ voters_rank(struct voters *next, struct voters *last)
 	const struct voter first = next->voter[0];
 
 	for (uint32_t i = 0; i < next->count; i++)
-		if (voters_find(last, next->voter[i].id) == NULL)
+		if (voters_find(last, next->voter[i].id) == nullptr)
 			newest = &next->voter[i];
-	if (newest != NULL) {
+	if (newest != nullptr) {
 		next->voter[0] = *newest;
 		*newest = first;
 	}
@@ -327,7 +327,7 @@ voters_rank_single(struct voters *next, const struct round *round)
 	for (struct voter *v = next->voter; v < next->voter + next->count; v++) {
 		const bool is_single = v->weight * next->weighted_nodes == voters_total(next);
 
-		if (is_single && round_hello(round, v->id) != NULL) {
+		if (is_single && round_hello(round, v->id) != nullptr) {
 			next->voter[0] = *v;
 			*v = first;
 			voters_weigh(next);
@@ -361,7 +361,7 @@ voters_fill_nodes(struct voters *present, struct voters *last, const struct roun
 	for (uint32_t i = 0; i < last->count && keeps_absent; i++) {
 		const struct voter *voter = &last->voter[i];
 		const bool has_room = nodes < next.size && next.count < REPLICA_COUNT_MAX;
-		const bool is_absent = round_hello(round, voter->id) == NULL;
+		const bool is_absent = round_hello(round, voter->id) == nullptr;
 
 		if (has_room && is_absent && !voters_have_node(&next, voter->nodeid)) {
 			voters_add(&next, voter->id, voter->nodeid, voter->traits);
@@ -394,7 +394,7 @@ voters_change(const struct round *round, const struct verdict *verdict, const st
 	next->size = round_size(round);
 	voters_admit(next, round, verdict);
 	electorate->founding |= verdict->founds;
-	if (!verdict->founds || (election_is_swift(verdict) && verdict->elected != NULL))
+	if (!verdict->founds || (election_is_swift(verdict) && verdict->elected != nullptr))
 		voters_copy(&electorate->set[OLD], last);
 	if (round_counts_by_nodes(round, verdict, last)
 	    && voters_fill_nodes(next, &electorate->set[OLD], round, keeps_absent))
@@ -426,7 +426,7 @@ election_voters(const struct round *round, const struct verdict *verdict,
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		struct voter *voter = voters_find(&electorate->set[NEW], round->hello[i]->id);
 
-		if (voter != NULL) {
+		if (voter != nullptr) {
 			voter->traits = round->hello[i]->preface.traits;
 			voter->answered = true;
 		}

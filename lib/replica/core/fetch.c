@@ -18,9 +18,9 @@
 void
 snapshot_drop(const struct core *core, struct snapshot *snapshot)
 {
-	if (snapshot->data != NULL)
+	if (snapshot->data != nullptr)
 		core->settings.snapshot_free(snapshot->data, (size_t) snapshot->total);
-	snapshot->data = NULL;
+	snapshot->data = nullptr;
 }
 
 void
@@ -35,13 +35,13 @@ fetch_free(struct core *core)
 static bool
 snapshot_is_whole(const struct snapshot *snapshot)
 {
-	return snapshot->data != NULL && snapshot->filled == snapshot->total;
+	return snapshot->data != nullptr && snapshot->filled == snapshot->total;
 }
 
 static bool
 fetch_has_state(const struct core *core)
 {
-	return core->fetch.snapshot.data != NULL ? snapshot_is_whole(&core->fetch.snapshot)
+	return core->fetch.snapshot.data != nullptr ? snapshot_is_whole(&core->fetch.snapshot)
 	    : core->origin == core->view.origin && !core->fetch.unproven;
 }
 
@@ -74,7 +74,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 	}
 	snapshot_drop(core, &core->restore);
 	core->restore = *snapshot;
-	snapshot->data = NULL;
+	snapshot->data = nullptr;
 	core->restoring = RESTORE_DUE;
 	core->disk.snapshot_due = core->settings.durable;
 	core->disk.state_serial = ++core->disk.serial;
@@ -92,19 +92,19 @@ static void
 fetch_finish(struct core *core)
 {
 	struct fetch *fetch = &core->fetch;
-	const bool fails = fetch->snapshot.data != NULL && fetch->snapshot.failed;
+	const bool fails = fetch->snapshot.data != nullptr && fetch->snapshot.failed;
 
 	if (!fetch_has_state(core) || fetch->fill.end < fetch->live.base
 	    || (fails && fetch->snapshot.index >= fetch->live.end))
 		return;
-	if (fetch->snapshot.data != NULL && !check_admits_snapshot(core)) {
+	if (fetch->snapshot.data != nullptr && !check_admits_snapshot(core)) {
 		fetch_free(core);
 		return;
 	}
 	if (fetch->unproven && core->origin == core->view.origin)
 		core_note(core, "The state at position %" PRIu64 " is too old for a comparison "
 		    "with the log of the others, and is replaced by theirs.", core->commit);
-	if (fetch->snapshot.data != NULL)
+	if (fetch->snapshot.data != nullptr)
 		snapshot_install(core, &fetch->snapshot);
 	core->disk.taken = least(core->disk.taken, core->commit);
 	log_truncate(&core->log, core->commit);
@@ -140,7 +140,7 @@ donor_fitness(const struct hello *hello)
 static bool
 donor_stays(const struct core *core, const struct hello *donor, enum fitness best)
 {
-	const bool may_go = hello_has(donor, HELLO_CLOSING) && core->fetch.snapshot.data == NULL;
+	const bool may_go = hello_has(donor, HELLO_CLOSING) && core->fetch.snapshot.data == nullptr;
 
 	if (donor_fitness(donor) == best)
 		return true;
@@ -155,7 +155,7 @@ donor_choose(const struct core *core, const struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 	const struct hello *last = round_hello(round, core->fetch.donor);
-	const struct hello *able[REPLICA_COUNT_MAX], *leader = NULL;
+	const struct hello *able[REPLICA_COUNT_MAX], *leader = nullptr;
 	enum fitness best = FIT_FAILED;
 	uint64_t count = 0, synced_count = 0;
 	bool others_were_tried;
@@ -163,7 +163,7 @@ donor_choose(const struct core *core, const struct verdict *verdict)
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (election_is_synced(verdict, round->hello[i]))
 			best = (enum fitness) least(best, donor_fitness(round->hello[i]));
-	if (last != NULL && election_is_synced(verdict, last) && donor_stays(core, last, best))
+	if (last != nullptr && election_is_synced(verdict, last) && donor_stays(core, last, best))
 		return last;
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
@@ -178,9 +178,9 @@ donor_choose(const struct core *core, const struct verdict *verdict)
 		else
 			able[count++] = hello;
 	}
-	assert(count > 0 || leader != NULL);
+	assert(count > 0 || leader != nullptr);
 	others_were_tried = core->fetch.turn % synced_count == synced_count - 1;
-	if (count == 0 || (leader != NULL && others_were_tried))
+	if (count == 0 || (leader != nullptr && others_were_tried))
 		return leader;
 	return able[(core->settings.id + core->fetch.turn % synced_count) % count];
 }
@@ -210,7 +210,7 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		snapshot_drop(core, &fetch->draft);
 		fetch->progress_ns = now_ns;
 	}
-	base = fetch->snapshot.data != NULL ? fetch->snapshot.index : fetch_common(core);
+	base = fetch->snapshot.data != nullptr ? fetch->snapshot.index : fetch_common(core);
 	/* Each log of a view is a beginning of the same one, so its entries outlast a round. */
 	if (!continues || fetch->fill.base != base)
 		log_reset(&fetch->fill, base);
@@ -231,21 +231,21 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 static uint64_t
 draft_length(const struct fetch *fetch)
 {
-	return fetch->draft.data != NULL ? fetch->draft.filled : 0;
+	return fetch->draft.data != nullptr ? fetch->draft.filled : 0;
 }
 
 static bool
 draft_resize(struct core *core, uint64_t total)
 {
 	struct snapshot *draft = &core->fetch.draft;
-	uint8_t *data = total >= SIZE_MAX / 2 ? NULL
-	    : draft->data == NULL ? core->settings.snapshot_alloc((size_t) total)
+	uint8_t *data = total >= SIZE_MAX / 2 ? nullptr
+	    : draft->data == nullptr ? core->settings.snapshot_alloc((size_t) total)
 	    : core->settings.snapshot_resize(draft->data, (size_t) draft->total, (size_t) total);
 
-	if (data != NULL)
+	if (data != nullptr)
 		*draft = (struct snapshot) { .data = data, .total = total,
 		    .filled = least(draft_length(&core->fetch), total) };
-	return data != NULL;
+	return data != nullptr;
 }
 
 /* The room is one byte below a power of two, which lets the host move whole huge pages. */
@@ -255,12 +255,12 @@ draft_take(struct core *core, const struct transfer *piece, struct reader data)
 	struct snapshot *draft = &core->fetch.draft;
 	uint64_t room = 1;
 
-	if (core->settings.snapshot_resize == NULL || core->fetch.snapshot.data != NULL
+	if (core->settings.snapshot_resize == nullptr || core->fetch.snapshot.data != nullptr
 	    || piece->offset != draft_length(&core->fetch))
 		return false;
 	while (room < piece->offset + data.left)
 		room = 2 * room + 1;
-	if ((draft->data == NULL || room > draft->total) && !draft_resize(core, room))
+	if ((draft->data == nullptr || room > draft->total) && !draft_resize(core, room))
 		return false;
 	memcpy(draft->data + draft->filled, data.at, data.left);
 	draft->filled += data.left;
@@ -298,7 +298,7 @@ snapshot_begin(struct core *core, const struct transfer *piece)
 	fetch->snapshot = (struct snapshot) { .data = fetch->draft.data, .serial = piece->serial,
 	    .index = piece->index, .total = piece->total, .failed = piece->after_failure };
 	fetch->drafted = fetch->draft.filled;
-	fetch->draft.data = NULL;
+	fetch->draft.data = nullptr;
 	log_reset(&fetch->fill, piece->index);
 }
 
@@ -309,7 +309,8 @@ piece_take(struct core *core, const struct transfer *piece, struct reader data)
 
 	if (piece->serial == 0)
 		return draft_take(core, piece, data);
-	if (piece->offset == 0 && (snapshot->data == NULL || snapshot->serial != piece->serial)) {
+	if (piece->offset == 0
+	    && (snapshot->data == nullptr || snapshot->serial != piece->serial)) {
 		/* The donor no longer has the begun one, but it has the entries behind this one. */
 		if (piece->index < fetch_common(core) && !fetch_has_state(core)) {
 			snapshot_drop(core, snapshot);
@@ -323,7 +324,7 @@ piece_take(struct core *core, const struct transfer *piece, struct reader data)
 			return false;
 		snapshot_begin(core, piece);
 	}
-	if (snapshot->data == NULL || snapshot->serial != piece->serial
+	if (snapshot->data == nullptr || snapshot->serial != piece->serial
 	    || snapshot->filled != piece->offset || data.left > snapshot->total - snapshot->filled)
 		return false;
 	if (piece->summed != 0)
@@ -368,14 +369,14 @@ donor_switch(struct core *core, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
 	const struct voter *donor = voters_find(&core->view.electorate.set[NEW], fetch->donor);
-	const bool donor_is_busy = donor != NULL
+	const bool donor_is_busy = donor != nullptr
 	    && (donor->health & (HEALTH_CLAIMS | HEALTH_OFFERS)) == HEALTH_CLAIMS;
 	const bool draft_grows = draft_length(fetch) > 0
 	    && now_ns < fetch->progress_ns + DRAFT_REST_NS;
-	const bool is_under_way = fetch->snapshot.data != NULL || draft_grows;
+	const bool is_under_way = fetch->snapshot.data != nullptr || draft_grows;
 	const struct voter *offerer = health_offerer(core, now_ns);
 
-	if (!donor_is_busy || is_under_way || offerer == NULL)
+	if (!donor_is_busy || is_under_way || offerer == nullptr)
 		return;
 	snapshot_drop(core, &fetch->draft);
 	fetch->donor = offerer->id;
@@ -418,8 +419,8 @@ fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 	    .stateless = !fetch_has_state(core), .offset = draft_length(fetch) };
 
 	if (core->view.synced || now_ns < fetch->ask_ns)
-		return NULL;
-	if (fetch->snapshot.data != NULL && want.stateless) {
+		return nullptr;
+	if (fetch->snapshot.data != nullptr && want.stateless) {
 		want.serial = fetch->snapshot.serial;
 		want.offset = fetch->snapshot.filled;
 		want.drafted = fetch->drafted;

@@ -121,7 +121,7 @@ health_deliver(struct core *core, uint64_t sender, uint64_t flags, uint64_t now_
 {
 	struct voter *voter = voters_find(&core->view.electorate.set[NEW], sender);
 
-	if (voter == NULL)
+	if (voter == nullptr)
 		return;
 	if (sender != core->settings.id && (flags & ~voter->health & HEALTH_OFFERS) != 0)
 		core->health.offered_ns = now_ns;
@@ -140,7 +140,7 @@ health_begin(struct core *core, uint64_t now_ns)
 	core->health.view_ns = now_ns;
 	core->health.late_ns = core->round.hello_count < core->member_count
 	    ? now_ns + core->lease.length_ns : 0;
-	core->health.told = own != NULL ? own->annex.health : 0;
+	core->health.told = own != nullptr ? own->annex.health : 0;
 	for (uint32_t i = 0; i < core->round.hello_count; i++)
 		health_deliver(core, core->round.hello[i]->id, core->round.hello[i]->annex.health,
 		    now_ns);
@@ -152,7 +152,7 @@ health_output(struct core *core, struct wire_head *head, uint8_t *at)
 	const struct wire_note note = { NOTE_HEALTH, .value = health_flags(core) };
 
 	if (note.value == core->health.told)
-		return NULL;
+		return nullptr;
 	core->health.told = note.value;
 	head->type = WIRE_ACK;
 	return wire_put(at, &note, sizeof note);
@@ -175,7 +175,7 @@ health_find(const struct core *core, uint64_t flags)
 	for (uint32_t i = 0; i < voters->count && core->view.active; i++)
 		if ((voters->voter[i].health & flags) != 0)
 			return &voters->voter[i];
-	return NULL;
+	return nullptr;
 }
 
 const struct voter *
@@ -189,7 +189,7 @@ health_offerer(const struct core *core, uint64_t now_ns)
 		if ((v->health & HEALTH_OFFERS) != 0 && has_log && voter_is_heard(core, v, now_ns))
 			return v;
 	}
-	return NULL;
+	return nullptr;
 }
 
 bool
@@ -197,7 +197,8 @@ health_askers_may_switch(const struct core *core, uint64_t now_ns)
 {
 	const uint64_t switch_ns = least(core->lease.length_ns, SWITCH_NS_MAX);
 
-	return now_ns < core->health.offered_ns + switch_ns && health_offerer(core, now_ns) != NULL;
+	return now_ns < core->health.offered_ns + switch_ns
+	    && health_offerer(core, now_ns) != nullptr;
 }
 
 const struct voter *
@@ -211,7 +212,7 @@ health_blocker(const struct core *core, uint64_t now_ns)
 	for (const struct voter *v = voters->voter; sick && v < voters->voter + voters->count; v++)
 		if ((v->health & flags) == 0 && voter_is_heard(core, v, now_ns))
 			count += voter_weight(voters, v);
-	return voters_are_majority(voters, count) ? NULL : sick;
+	return voters_are_majority(voters, count) ? nullptr : sick;
 }
 
 /* A snapshot without a child process may stop this program for good.  So it begins beside another
@@ -225,7 +226,7 @@ health_has_turn(struct core *core, bool can_wait, uint64_t now_ns)
 
 	if (!core->view.active)
 		return core->disk.rotten && (core->round.refused || core->member_count == 0);
-	if (own == NULL)
+	if (own == nullptr)
 		return true;
 	if (own->claim == 0)
 		return false;

@@ -140,7 +140,7 @@ hello_flags(const struct core *core)
 	    | (core->witness ? HELLO_WITNESS : 0u)
 	    | (core->knows_stored && core->origin == 0 ? HELLO_KNOWS_STORED : 0u)
 	    | (core->unsure ? 0u : HELLO_SURE)
-	    | (core->backup.data != NULL ? HELLO_REPLACES : 0u);
+	    | (core->backup.data != nullptr ? HELLO_REPLACES : 0u);
 }
 
 static uint8_t *

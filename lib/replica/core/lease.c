@@ -113,7 +113,7 @@ lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns)
 
 	if (!core->view.active)
 		return 0;
-	if (leader == NULL || leader->nodeid != nodeid)
+	if (leader == nullptr || leader->nodeid != nodeid)
 		return 0;
 	return least(lease->holder_ns, now_ns + least(lease->length_ns / BEATS_PER_LEASE, SEC_NS));
 }
@@ -121,7 +121,7 @@ lease_answer_deadline_ns(struct core *core, uint32_t nodeid, uint64_t now_ns)
 static bool
 hello_may_lead(const struct verdict *verdict, const struct hello *hello)
 {
-	return hello != NULL && election_is_synced(verdict, hello)
+	return hello != nullptr && election_is_synced(verdict, hello)
 	    && !hello_has(hello, HELLO_DECLINES);
 }
 
@@ -132,14 +132,14 @@ leader_choose(const struct round *round, const struct verdict *verdict)
 	const struct hello *hello = round_hello(round, verdict->source->says.holder);
 
 	/* A replica that has come back from its disk knows no leader. */
-	for (uint32_t i = 0; i < round->hello_count && hello == NULL; i++)
+	for (uint32_t i = 0; i < round->hello_count && hello == nullptr; i++)
 		if (round->hello[i]->says.holder == round->hello[i]->id)
 			hello = round->hello[i];
 	if (!hello_may_lead(verdict, hello))
 		hello = verdict->source;
 	for (uint32_t i = 0; i < round->hello_count && !hello_may_lead(verdict, hello); i++)
 		hello = round->hello[i];
-	return hello_may_lead(verdict, hello) ? hello : NULL;
+	return hello_may_lead(verdict, hello) ? hello : nullptr;
 }
 
 void
@@ -151,7 +151,7 @@ lease_begin(struct core *core, const struct verdict *verdict, const struct hello
 	const uint64_t last_holder = lease->holder;
 	const struct hello *leader = leader_choose(round, verdict);
 
-	lease->vacant = leader == NULL;
+	lease->vacant = leader == nullptr;
 	lease->holder = lease->vacant ? verdict->source->id : leader->id;
 	lease->is_idle = lease->vacant && hello_has(verdict->source, HELLO_CLOSING)
 	    && hello_has(verdict->source, HELLO_RELEASES);
@@ -303,7 +303,7 @@ lease_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 	    .term = lease->until_ns > now_ns ? lease->term : 0 };
 
 	if (lease->holder != core->settings.id || now_ns < lease->beat_ns)
-		return NULL;
+		return nullptr;
 	lease->beat_ns = beat_next_ns(core, now_ns);
 	head->type = WIRE_BEAT;
 	return wire_put(at, &beat, sizeof beat);

@@ -65,7 +65,7 @@ struct overlap
 lineage_compare(const struct lineage *a, const struct lineage *b)
 {
 	const struct wire_run *x = a->run, *y = b->run;
-	struct overlap overlap = { 0 };
+	struct overlap overlap = {};
 
 	if (a->count == 0 || b->count == 0)
 		return overlap;

@@ -29,7 +29,7 @@ log_make_room(struct log *log)
 	if (log->end - log->base < log->slot_count)
 		return true;
 	slots = malloc(count * sizeof(struct entry *));
-	if (slots == NULL)
+	if (slots == nullptr)
 		return false;
 	for (uint64_t i = log->base; i < log->end; i++)
 		slots[i & (count - 1)] = log_at(log, i);
@@ -53,11 +53,11 @@ log_read(struct log *log, struct reader reader)
 	struct wire_entry head;
 	const uint8_t *data;
 
-	while ((data = wire_entry_get(&reader, &head)) != NULL) {
+	while ((data = wire_entry_get(&reader, &head)) != nullptr) {
 		const size_t bytes = wire_data_bytes(head.len);
-		struct entry *entry = log_make_room(log) ? malloc(sizeof *entry + bytes) : NULL;
+		struct entry *entry = log_make_room(log) ? malloc(sizeof *entry + bytes) : nullptr;
 
-		if (entry == NULL)
+		if (entry == nullptr)
 			return false;
 		entry->head = head;
 		entry->users = 0;

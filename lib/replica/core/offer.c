@@ -18,7 +18,7 @@ share_drop(struct core *core, struct snapshot *share)
 	struct snapshot last = *share;
 	bool is_shared;
 
-	share->data = NULL;
+	share->data = nullptr;
 	is_shared = core->offer.snapshot.data == last.data;
 	for (int i = 0; i < LOANS_MAX; i++)
 		is_shared |= core->offer.loan[i].snapshot.data == last.data;
@@ -50,7 +50,7 @@ asker_find(struct offer *offer, uint64_t id)
 	for (uint32_t i = 0; i < offer->want_count; i++)
 		if (offer->asker[i].want.to == id)
 			return &offer->asker[i];
-	return NULL;
+	return nullptr;
 }
 
 /* The group loses nothing within a view, so the pieces that are on their way are not sent again. */
@@ -106,9 +106,9 @@ offer_deliver(struct core *core, uint64_t sender, const struct transfer *want, u
 	struct offer *offer = &core->offer;
 	struct asker *asker = asker_find(offer, sender);
 
-	if (!core->view.synced || (asker == NULL && offer->want_count == REPLICA_COUNT_MAX))
+	if (!core->view.synced || (asker == nullptr && offer->want_count == REPLICA_COUNT_MAX))
 		return;
-	if (asker == NULL) {
+	if (asker == nullptr) {
 		asker = &offer->asker[offer->want_count++];
 		*asker = (struct asker) { .want = *want };
 		pace_begin(&asker->pace);
@@ -124,7 +124,7 @@ offer_delivered(struct core *core, uint64_t id)
 {
 	struct asker *asker = asker_find(&core->offer, id);
 
-	if (asker != NULL && asker->answer == ANSWER_SENT)
+	if (asker != nullptr && asker->answer == ANSWER_SENT)
 		asker->answer = ANSWER_DELIVERED;
 }
 
@@ -133,7 +133,7 @@ offer_asker_remove(struct core *core, uint64_t id)
 {
 	struct asker *asker = asker_find(&core->offer, id);
 
-	if (asker != NULL)
+	if (asker != nullptr)
 		*asker = core->offer.asker[--core->offer.want_count];
 }
 
@@ -161,7 +161,7 @@ core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns)
 		offer_drop(core);
 	if (offer->state == OFFER_NONE && core->origin != 0 && core->applied >= index_min)
 		offer->state = OFFER_WANTED;
-	return NULL;
+	return nullptr;
 }
 
 /* While all loans are taken no snapshot is made, but a tool that stands still loses its loan. */
@@ -177,7 +177,7 @@ core_loan_begin(struct core *core, uint64_t tool, uint64_t index_min, uint64_t n
 	if (now_ns < loan->kept_ns)
 		return CS_ERR_BUSY;
 	core_loan_end(core, loan->tool);
-	if (core_snapshot_lend(core, index_min, now_ns) != NULL)
+	if (core_snapshot_lend(core, index_min, now_ns) != nullptr)
 		*loan = (struct loan) { core->offer.snapshot, tool, now_ns + LOAN_IDLE_NS };
 	return core->offer.state == OFFER_FAILED ? CS_ERR_FAILED_OPERATION : CS_OK;
 }
@@ -186,11 +186,11 @@ const struct snapshot *
 core_loan_use(struct core *core, uint64_t tool, uint64_t now_ns)
 {
 	for (struct loan *loan = core->offer.loan; loan < core->offer.loan + LOANS_MAX; loan++)
-		if (loan->snapshot.data != NULL && loan->tool == tool) {
+		if (loan->snapshot.data != nullptr && loan->tool == tool) {
 			loan->kept_ns = now_ns + LOAN_IDLE_NS;
 			return &loan->snapshot;
 		}
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -211,7 +211,7 @@ founder_reload(struct core *core)
 
 	core->restore = *snapshot;
 	core->restore.data = core->settings.snapshot_alloc((size_t) snapshot->total);
-	if (core->restore.data == NULL) {
+	if (core->restore.data == nullptr) {
 		core_stop(core, "There is no memory for the first state.");
 		return;
 	}
@@ -226,8 +226,8 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 	const bool reloads = core->restoring == RESTORE_OWN;
 
 	assert(offer->state == OFFER_MAKING);
-	offer->state = data != NULL ? OFFER_MADE : OFFER_FAILED;
-	offer->has_failed = data == NULL;
+	offer->state = data != nullptr ? OFFER_MADE : OFFER_FAILED;
+	offer->has_failed = data == nullptr;
 	offer->was_killed = offer->has_failed && offer->overdue && offer->forks;
 	offer->snapshot.data = data;
 	offer->snapshot.total = len;
@@ -236,7 +236,7 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 	offer->used_ns = now_ns;
 	if (offer->outdated)
 		offer_drop(core);
-	else if (reloads && data != NULL)
+	else if (reloads && data != nullptr)
 		founder_reload(core);
 	else if (reloads && offer->overdue)
 		offer->state = OFFER_WANTED;
@@ -324,10 +324,10 @@ draft_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t 
 	uint8_t *data = transfer_put(at, &piece);
 
 	if (asker->want.serial != 0 || window_is_full(core, asker))
-		return NULL;
-	if (core->settings.snapshot_peek == NULL
+		return nullptr;
+	if (core->settings.snapshot_peek == nullptr
 	    || !core->settings.snapshot_peek(core, asker->offset, data, bytes))
-		return NULL;
+		return nullptr;
 	stream_advance(core, asker, bytes, now_ns);
 	return data + bytes;
 }
@@ -363,7 +363,7 @@ piece_write(const struct core *core, struct asker *asker, uint8_t *at, uint64_t 
 	if (piece.offset == 0)
 		return first_piece_write(core, asker, &piece, at, now_ns);
 	if (piece.offset == piece.total || window_is_full(core, asker))
-		return NULL;
+		return nullptr;
 	piece.summed = least(drafted - piece.offset, core->settings.piece_bytes)
 	    / WIRE_PIECE_UNIT * WIRE_PIECE_UNIT;
 	bytes = (size_t) (piece.summed != 0 ? piece.summed
@@ -398,7 +398,7 @@ want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint
 	if (!check_allows_copy(core))
 		return refusal_write(asker, head, at);
 	if (failure_is_unannounced(core))
-		return NULL;
+		return nullptr;
 	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
 		head->type = WIRE_PIECE;
 		return (offer->state == OFFER_MADE ? piece_write : draft_write)(core, asker, at,
@@ -412,17 +412,17 @@ want_answer(struct core *core, struct asker *asker, struct wire_head *head, uint
 	    && health_has_turn(core, false, now_ns))
 		offer->state = OFFER_WANTED;
 	offer->awaits_turn = offer->state == OFFER_NONE;
-	return NULL;
+	return nullptr;
 }
 
 uint8_t *
 offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
-	uint8_t *end = NULL;
+	uint8_t *end = nullptr;
 
 	offer->awaits_turn = false;
-	for (uint32_t i = 0; i < offer->want_count && end == NULL; i++)
+	for (uint32_t i = 0; i < offer->want_count && end == nullptr; i++)
 		if (offer->asker[i].answer == ANSWER_DUE)
 			end = want_answer(core, &offer->asker[i], head, at, now_ns);
 	return end;

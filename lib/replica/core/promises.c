@@ -76,7 +76,7 @@ static void
 promise_inherit(struct core *core, uint64_t holder, uint64_t end_ns)
 {
 	const struct hello *hello = round_hello(&core->round, holder);
-	const bool is_released = hello != NULL && hello_has(hello, HELLO_RELEASES);
+	const bool is_released = hello != nullptr && hello_has(hello, HELLO_RELEASES);
 	const bool is_for_last_process = holder == core->settings.id && core->disk.may_have_led;
 
 	if (!is_released)

@@ -27,14 +27,14 @@ core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline
 	if (core->holds && deadline_ns == NEVER)
 		deadline_ns = core->health.look_ns + core->settings.lease_ns;
 	request = malloc(sizeof *request + bytes);
-	if (request == NULL)
+	if (request == nullptr)
 		return CS_ERR_NO_MEMORY;
 	*request = (struct request) { .head = { core->run_id, ++requests->seq, len },
 	    .deadline_ns = deadline_ns, .cookie = cookie };
 	if (bytes > 0)
 		memcpy(request->data, data, bytes);
 	STAILQ_INSERT_TAIL(&requests->open, request, link);
-	if (requests->unsent == NULL)
+	if (requests->unsent == nullptr)
 		requests->unsent = request;
 	requests->bytes += sizeof *request + bytes;
 	requests->earliest_ns = least(requests->earliest_ns, deadline_ns);
@@ -50,7 +50,7 @@ requests_end(struct core *core, uint64_t now_ns, bool sent)
 
 	STAILQ_INIT(&requests->open);
 	requests->earliest_ns = NEVER;
-	for (; request != NULL; request = next) {
+	for (; request != nullptr; request = next) {
 		next = STAILQ_NEXT(request, link);
 		if (request->deadline_ns > now_ns && !(sent && request->sent)) {
 			STAILQ_INSERT_TAIL(&requests->open, request, link);
@@ -71,10 +71,10 @@ requests_rewind(struct core *core)
 	struct request *request = STAILQ_FIRST(&core->requests.open);
 	uint64_t seq = 0;
 
-	for (uint64_t i = core->log.end; request != NULL && seq == 0 && i > core->applied; i--)
+	for (uint64_t i = core->log.end; request != nullptr && seq == 0 && i > core->applied; i--)
 		if (log_at(&core->log, i - 1)->head.sender == core->run_id)
 			seq = log_at(&core->log, i - 1)->head.seq;
-	while (request != NULL && request->head.seq <= seq)
+	while (request != nullptr && request->head.seq <= seq)
 		request = STAILQ_NEXT(request, link);
 	core->requests.unsent = request;
 	backlog_begin(core);
@@ -90,18 +90,18 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 	const uint8_t *start = at;
 	bool fits;
 
-	if (!view->votes || view->electorate.founding || core->is_outvoted || request == NULL
+	if (!view->votes || view->electorate.founding || core->is_outvoted || request == nullptr
 	    || !voters_are_majority(voters, voters_total(voters))
 	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT)
 	    || !backlog_admits(core, request))
-		return NULL;
+		return nullptr;
 	do {
 		at = wire_entry_put(at, &request->head, request->data);
 		request->sent = true;
 		request = STAILQ_NEXT(request, link);
-		fits = request == NULL
+		fits = request == nullptr
 		    || (size_t) (at - start) + wire_padded(request->head.len) < WIRE_BATCH_BYTES;
-	} while (request != NULL && fits && backlog_admits(core, request));
+	} while (request != nullptr && fits && backlog_admits(core, request));
 	core->requests.unsent = request;
 	view->batch_was_full = !fits;
 	view->flight_count++;
@@ -136,9 +136,9 @@ job_apply(struct core *core, struct job *job)
 	job->kind = JOB_APPLY;
 	job->entry = entry;
 	job->position = core->applied;
-	job->data = entry->head.len == WIRE_BARRIER ? NULL : entry->data;
+	job->data = entry->head.len == WIRE_BARRIER ? nullptr : entry->data;
 	job->len = wire_data_bytes(entry->head.len);
-	if (request != NULL && entry->head.sender == core->run_id
+	if (request != nullptr && entry->head.sender == core->run_id
 	    && entry->head.seq == request->head.seq)
 		request_finish(core, &core->requests.open, job);
 }
@@ -156,7 +156,7 @@ requests_spare(struct core *core)
 		if (log_at(&core->log, i)->head.sender == core->run_id)
 			seq = log_at(&core->log, i)->head.seq;
 	requests->spared = core->commit;
-	for (; request != NULL && request->head.seq <= seq; request = STAILQ_NEXT(request, link))
+	for (; request != nullptr && request->head.seq <= seq; request = STAILQ_NEXT(request, link))
 		if (request->head.len != WIRE_BARRIER)
 			request->deadline_ns = NEVER;
 }
@@ -230,7 +230,7 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 		job->snapshot = core->restore;
 		job->data = core->restore.data;
 		job->len = (size_t) core->restore.total;
-		core->restore.data = NULL;
+		core->restore.data = nullptr;
 		core->restoring = RESTORE_RUNS;
 		core->backlog.stale = core->backlog.aging = 0;
 		core->backlog.stored_work_ns = core->backlog.work_ns;

@@ -90,17 +90,17 @@ hello_follows(const struct hello *hello, const struct hello *log)
 const struct hello *
 rivals_extend(const struct round *round, const struct hello *log)
 {
-	const struct hello *longer = NULL;
+	const struct hello *longer = nullptr;
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
 		if (hello->says.origin == log->says.origin && hello->annex.commit > log->says.length
 		    && lineage_compare(&hello->lineage, &log->lineage).proven >= log->says.length
-		    && (longer == NULL || hello_is_better(hello, longer)))
+		    && (longer == nullptr || hello_is_better(hello, longer)))
 			longer = hello;
 	}
-	return longer != NULL ? longer : log;
+	return longer != nullptr ? longer : log;
 }
 
 const struct hello *
@@ -109,7 +109,7 @@ rival_find(const struct round *round, const struct hello *log)
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (!hello_fits(round->hello[i], log, true))
 			return round->hello[i];
-	return NULL;
+	return nullptr;
 }
 
 /* Notes how many entries of the own log other members have committed.  If the operator then chooses

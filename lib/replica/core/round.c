@@ -26,7 +26,7 @@ round_hello(const struct round *round, uint64_t id)
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (round->hello[i]->id == id)
 			return round->hello[i];
-	return NULL;
+	return nullptr;
 }
 
 uint32_t
@@ -137,7 +137,7 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 	struct round *round = &core->round;
 	struct hello *hello = hello_get(round, head->sender);
 
-	if (hello == NULL) {
+	if (hello == nullptr) {
 		core_stop(core, "There is no memory for the answer of another replica.");
 		return true;
 	}
@@ -292,14 +292,15 @@ static uint64_t
 leader_awaited_ns(const struct core *core)
 {
 	const struct round *round = &core->round;
-	uint64_t until_ns = round_hello(round, core->lease.holder) == NULL ? round->leader_ns : 0;
+	uint64_t until_ns = round_hello(round, core->lease.holder) == nullptr
+	    ? round->leader_ns : 0;
 
 	if (round->hello_count >= core->member_count)
 		return until_ns;
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct wire_hello *says = &round->hello[i]->says;
 
-		if (round_hello(round, says->holder) == NULL)
+		if (round_hello(round, says->holder) == nullptr)
 			until_ns = most(until_ns, round->open_ns
 			    + least(says->holder_ns, QUEUE_DELAYS * pace_delay_ns(core)));
 	}
@@ -352,7 +353,7 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 static uint64_t
 backup_tick(struct core *core, uint64_t now_ns)
 {
-	if (core->backup.data == NULL)
+	if (core->backup.data == nullptr)
 		return NEVER;
 	if (core->backup_ns == 0)
 		core->backup_ns = now_ns + BACKUP_LIFE_NS;
@@ -453,7 +454,7 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 	struct round *round = &core->round;
 
 	if (round->pause_ns != 0)
-		return NULL;
+		return nullptr;
 	if (core->round_due) {
 		core->round_due = false;
 		return opening_write(core, head, at);
@@ -466,5 +467,5 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 		return round->hello_due ? preface_note_write(core, at, now_ns)
 		    : hello_write(core, at, now_ns);
 	}
-	return round->is_close_due ? close_write(core, head, at) : NULL;
+	return round->is_close_due ? close_write(core, head, at) : nullptr;
 }

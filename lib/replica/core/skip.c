@@ -36,8 +36,8 @@ voter_is_lost(struct core *core, const struct verdict *verdict)
 	const struct voters *last = &election_base(verdict)->electorate.set[NEW];
 
 	for (const struct voter *v = last->voter; v < last->voter + last->count; v++)
-		if (round_hello(&core->round, v->id) == NULL
-		    && voters_find(&core->view.electorate.set[NEW], v->id) == NULL)
+		if (round_hello(&core->round, v->id) == nullptr
+		    && voters_find(&core->view.electorate.set[NEW], v->id) == nullptr)
 			return true;
 	return false;
 }

@@ -86,7 +86,7 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 	const struct round *round = &core->round;
 
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
-		if (round_hello(round, v->id) == NULL
+		if (round_hello(round, v->id) == nullptr
 		    && !(elected && node_has_answered(round, v->nodeid))) {
 			const bool is_empty = node_has_answered(round, v->nodeid)
 			    && !node_has_state(round, v->nodeid);
@@ -131,7 +131,7 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 {
 	const bool may_return = missing->absent.count > 0 && (missing->on_disk || !core->whole);
 
-	if (verdict->source != NULL)
+	if (verdict->source != nullptr)
 		return missing->absent.count > 0 || core->member_count < core->count
 		    ? " Start the other replicas, or bring their nodes back." : "";
 	if (verdict->lacks == LACKS_DIRECTORY)
@@ -171,7 +171,7 @@ static void
 flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round *round,
     uint64_t flag)
 {
-	struct node_list flagged = { 0 };
+	struct node_list flagged = {};
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_has(round->hello[i], flag))
@@ -247,7 +247,7 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 		[LACKS_HISTORY] = "This node has had another history, so the state here may be "
 		    "outdated.",
 	};
-	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
+	const struct hello *best = verdict->source != nullptr ? verdict->source : verdict->best;
 	struct missing missing = { .absent.count = 0 };
 	const bool lacks_replicas = verdict->lacks == LACKS_EACH_NODE
 	    || verdict->lacks == LACKS_REPLICAS;
@@ -255,8 +255,8 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 	const char *cause = texts[verdict->lacks], *remedy;
 	int len;
 
-	for (int set = NEW; set <= OLD && best != NULL; set++)
-		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != NULL);
+	for (int set = NEW; set <= OLD && best != nullptr; set++)
+		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != nullptr);
 	if (verdict->lacks != LACKS_VOTERS && core->count >= core->node_count)
 		for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
 			if (!node_has_answered(&core->round, core->nodes[i]))
@@ -302,7 +302,7 @@ status_explain(struct core *core, const struct verdict *verdict)
 	else
 		absence_explain(text, core, verdict);
 	if (core->why == core->why_waiting && strcmp(text, core->why_waiting) != 0)
-		core->why = NULL;
+		core->why = nullptr;
 	memcpy(core->why_waiting, text, strlen(text) + 1);
 }
 
@@ -310,7 +310,7 @@ void
 core_warn(struct core *core, const char *text)
 {
 	if (core->why == core->why_warned && strcmp(text, core->why_warned) != 0)
-		core->why = NULL;
+		core->why = nullptr;
 	(void) snprintf(core->why_warned, REASON_BYTES, "%s", text);
 }
 
@@ -418,7 +418,7 @@ fetch_explain(const struct core *core)
 		    : "The program of this replica does not dispatch. The replica needs its "
 		    "callback snapshot or restore, which replica_dispatch() runs.";
 		why.alarms = true;
-	} else if (fetches && idle != NULL && idle->id == core->fetch.donor) {
+	} else if (fetches && idle != nullptr && idle->id == core->fetch.donor) {
 		why.text = "The replica waits for the state, because the program on node # does "
 		    "not dispatch, or hangs in a callback.";
 		why.number = idle->nodeid;
@@ -439,7 +439,7 @@ fetch_explain(const struct core *core)
 	} else if (core->fetch.donor_failed) {
 		why.text = "The replicas that have the state stand at a failed command. Use "
 		    "corosync-replicatool failed to see it, and skip to go on.";
-	} else if (stuck != NULL && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
+	} else if (stuck != nullptr && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
 		why.text = hang_explain(core, stuck);
 		why.number = stuck->nodeid;
 	}
@@ -452,7 +452,7 @@ obstacle_find(const struct core *core, uint64_t now_ns)
 {
 	const struct view *view = &core->view;
 	const struct voter *blocker = health_blocker(core, now_ns);
-	struct why why = { REPLICA_WAITING, NULL, 0, true };
+	struct why why = { REPLICA_WAITING, nullptr, 0, true };
 
 	if ((core->health.hangs & HEALTH_DISK_HANGS) != 0) {
 		why.text = "The disk of this replica hangs. Its directory is synced up to position "
@@ -473,7 +473,7 @@ obstacle_find(const struct core *core, uint64_t now_ns)
 		    : "The program of this replica hangs in a callback, or does not dispatch.";
 	} else if (view->active && core->applied < least(core->ready_index, core->commit)) {
 		why = fetch_explain(core);
-	} else if (blocker != NULL) {
+	} else if (blocker != nullptr) {
 		why.text = (blocker->health & HEALTH_DISK_HANGS) != 0
 		    ? "No majority can sync commands, because the disk on node # hangs."
 		    : "No majority can sync commands, because node # gets no snapshot for its "
@@ -499,7 +499,7 @@ state_find(struct core *core, uint64_t now_ns)
 		return (struct why) { REPLICA_CONNECTING, core->why_absent, 0, false };
 	if (close_is_leaving(core))
 		return (struct why) { REPLICA_WAITING, "The replica closes.", 0, false };
-	if (obstacle.text != NULL) {
+	if (obstacle.text != nullptr) {
 		core->ready_ns = 0;
 		return obstacle;
 	}

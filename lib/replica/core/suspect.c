@@ -13,7 +13,7 @@ uint64_t
 suspect_sum(const struct wire_entry *head, const uint8_t *data)
 {
 	const size_t len = wire_data_bytes(head->len), whole = len - len % sizeof(uint64_t);
-	uint8_t rest[sizeof *head + sizeof(uint64_t)] = { 0 };
+	uint8_t rest[sizeof *head + sizeof(uint64_t)] = {};
 
 	memcpy(wire_put(rest, head, sizeof *head), data + whole, len - whole);
 	return wire_sum(wire_sum(0, rest, sizeof rest), data, whole);
@@ -107,7 +107,7 @@ command_drop(struct core *core, struct verdict *verdict, const struct hello *bac
 		core->disk.taken = least(core->disk.taken, core->commit);
 		core->lineage = lineage;
 	}
-	verdict->contested = rival_find(round, verdict->source) != NULL;
+	verdict->contested = rival_find(round, verdict->source) != nullptr;
 	core_note(core, "The command at position %" PRIu64 " is skipped, as a majority of the "
 	    "directories has recorded.", index + 1);
 }

@@ -100,7 +100,7 @@ view_tick(struct core *core)
 
 	if (durable_ack(core) == 0 || !view->settled || core->close.state != CLOSE_NONE)
 		return;
-	if (own == NULL ? core->restoring == RESTORE_NONE
+	if (own == nullptr ? core->restoring == RESTORE_NONE
 	    : view->deferred || own->traits != hello_traits(core)
 	    || core->skip_untold || view->is_interim
 	    || (view->electorate.durable_from == 0 && voters_all_have(voters, TRAIT_DISK)))
@@ -112,7 +112,8 @@ void
 view_adopt(struct core *core)
 {
 	core->view.synced = true;
-	core->view.votes = voters_find(&core->view.electorate.set[NEW], core->settings.id) != NULL;
+	core->view.votes = voters_find(&core->view.electorate.set[NEW],
+	    core->settings.id) != nullptr;
 	core->view.ack_ns = 0;
 	core->log_term = core->round.term;
 	core->vouched = 0;
@@ -134,7 +135,7 @@ history_admits(struct core *core, const struct verdict *verdict, const struct he
     uint64_t now_ns)
 {
 	const struct hello *source = verdict->source;
-	const bool answered = round_hello(&core->round, own->id) != NULL;
+	const bool answered = round_hello(&core->round, own->id) != nullptr;
 	const uint64_t pause_ns = core->is_rival ? core->lease.length_ns : 1;
 
 	core->is_rival = !verdict->replaces && !hello_fits(own, source, answered);
@@ -264,7 +265,7 @@ members_note(struct core *core, uint64_t now_ns)
 		else if (hello_has(hello, HELLO_CLOSING))
 			core->close.parted_ns = now_ns;
 		else
-			view->newcomers |= voters_find(voters, hello->id) == NULL;
+			view->newcomers |= voters_find(voters, hello->id) == nullptr;
 	}
 	core->disk.is_backed = voters_are_majority(voters, backer_weight);
 	view->closer_count = round_count(&core->round, HELLO_CLOSING);
@@ -292,14 +293,14 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	*view = (struct view) { .start = source->length, .ack_ns = NEVER,
 	    .origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin };
 	view->deferred = !election_voters(round, verdict, &view->electorate);
-	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL
-	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
+	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != nullptr
+	    || voters_find(&view->electorate.set[OLD], own.id) != nullptr;
 	view->is_interim = view_is_interim(core, verdict);
 	if (!history_admits(core, verdict, &own, now_ns)
 	    || !node_history_admits(core, verdict, now_ns))
 		return;
 	if (synced && (source->length != core->log.end
-	    || (verdict->replaces && core->backup.data == NULL))) {
+	    || (verdict->replaces && core->backup.data == nullptr))) {
 		core_stop(core, "Another member of the group has answered in the name of this "
 		    "replica.");
 		return;
@@ -313,7 +314,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	history_enter(core, verdict);
 	if ((view->said & HELLO_REPLACES) != 0 && round->hello_count >= core->member_count)
 		snapshot_drop(core, &core->backup);
-	core->round_due |= core->backup.data != NULL;
+	core->round_due |= core->backup.data != nullptr;
 	core->skip_untold &= view->said == 0;
 	if (!foreign)
 		skips_gather(core, verdict);

@@ -13,7 +13,7 @@ voters_find(struct voters *voters, uint64_t id)
 	for (uint32_t i = 0; i < voters->count; i++)
 		if (voters->voter[i].id == id)
 			return &voters->voter[i];
-	return NULL;
+	return nullptr;
 }
 
 uint32_t
@@ -81,7 +81,7 @@ electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint
 	for (int set = NEW; set <= OLD; set++) {
 		struct voter *voter = voters_find(&electorate->set[set], id);
 
-		if (voter != NULL)
+		if (voter != nullptr)
 			voter->seen[what] = most(voter->seen[what], value);
 	}
 }
@@ -89,7 +89,7 @@ electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint
 void
 voters_add(struct voters *voters, uint64_t id, uint64_t nodeid, uint64_t traits)
 {
-	if (voters_find(voters, id) != NULL)
+	if (voters_find(voters, id) != nullptr)
 		return;
 	assert(voters->count < REPLICA_COUNT_MAX);
 	voters->voter[voters->count++] =

@@ -8,7 +8,6 @@
 #define REPLICA_WIRE_H
 #include <assert.h>
 #include <endian.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -220,7 +219,7 @@ static inline uint64_t
 wire_piece_sum(const uint8_t *data, size_t len)
 {
 	const size_t quarter = len / 4;
-	uint64_t sums[4] = { 0 };
+	uint64_t sums[4] = {};
 
 	assert(len % WIRE_PIECE_UNIT == 0);
 	for (const uint8_t *at = data; at < data + quarter; at += sizeof(uint64_t)) {
@@ -314,7 +313,7 @@ wire_entry_get(struct reader *reader, struct wire_entry *entry)
 	if (!wire_get(reader, entry, sizeof *entry)
 	    || (entry->len > REPLICA_COMMAND_MAX && entry->len != WIRE_BARRIER)
 	    || wire_padded(entry->len) > reader->left)
-		return NULL;
+		return nullptr;
 	data = reader->at;
 	reader->at += wire_padded(entry->len);
 	reader->left -= wire_padded(entry->len);

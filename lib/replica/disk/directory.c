@@ -38,10 +38,10 @@ file_find(struct directory *directory, const char *name)
 	for (int i = 0; i < DIRECTORY_FILES_MAX; i++) {
 		const char *has = directory->open[i].name;
 
-		if (has == NULL || name == NULL ? has == name : strcmp(has, name) == 0)
+		if (has == nullptr || name == nullptr ? has == name : strcmp(has, name) == 0)
 			return &directory->open[i];
 	}
-	return NULL;
+	return nullptr;
 }
 
 static int
@@ -60,13 +60,13 @@ file_fd(struct directory *directory, const char *name, int flags)
 {
 	struct open_file *file = file_find(directory, name);
 
-	if (file != NULL)
+	if (file != nullptr)
 		return file->fd;
-	file = file_find(directory, NULL);
-	if (file == NULL)
+	file = file_find(directory, nullptr);
+	if (file == nullptr)
 		return -EMFILE;
 	file->fd = file_open(directory, name, directory->mode | flags);
-	file->name = file->fd >= 0 ? name : NULL;
+	file->name = file->fd >= 0 ? name : nullptr;
 	return file->fd;
 }
 
@@ -75,7 +75,7 @@ fd_close(void *fd)
 {
 	(void) close((int) (intptr_t) fd);
 	(void) __atomic_sub_fetch(&closer_count, 1, __ATOMIC_RELEASE);
-	return NULL;
+	return nullptr;
 }
 
 /* The last close frees the blocks of a removed file, which takes longer than a command may wait. */
@@ -84,12 +84,12 @@ file_forget(struct directory *directory, const char *name)
 {
 	struct open_file *file = file_find(directory, name);
 
-	if (file == NULL)
+	if (file == nullptr)
 		return;
 	(void) __atomic_add_fetch(&closer_count, 1, __ATOMIC_RELAXED);
 	if (!process_thread_start(fd_close, (void *) (intptr_t) file->fd))
 		(void) fd_close((void *) (intptr_t) file->fd);
-	file->name = NULL;
+	file->name = nullptr;
 }
 
 static ssize_t
@@ -162,8 +162,8 @@ static int
 file_sync(void *context, const char *name)
 {
 	struct directory *directory = context;
-	const int fd = name != NULL ? file_fd(directory, name, 0) : directory->fd;
-	const int error = fd < 0 ? fd : outcome(name != NULL ? fdatasync(fd) : fsync(fd));
+	const int fd = name != nullptr ? file_fd(directory, name, 0) : directory->fd;
+	const int error = fd < 0 ? fd : outcome(name != nullptr ? fdatasync(fd) : fsync(fd));
 
 	if (fd >= 0 && error != 0)
 		(void) posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
@@ -179,7 +179,7 @@ file_rename(void *context, const char *from, const char *to)
 	if (renameat(directory->fd, from, directory->fd, to) != 0)
 		return -errno;
 	file_forget(directory, to);
-	if (file != NULL)
+	if (file != nullptr)
 		file->name = to;
 	return 0;
 }
@@ -263,7 +263,7 @@ lock_keep(struct directory *directory, int fd)
 		    + status.stx_btime.tv_nsec;
 	if (directory->lock != MAP_FAILED)
 		(void) munmap(directory->lock, 1);
-	directory->lock = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
+	directory->lock = mmap(nullptr, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
 	if (directory->lock == MAP_FAILED || madvise(directory->lock, 1, MADV_DONTFORK) != 0
 	    || fstat(fd, &directory->lock_status) != 0)
 		return -errno;
@@ -346,7 +346,7 @@ void
 directory_close(struct directory *directory)
 {
 	for (int i = 0; i < DIRECTORY_FILES_MAX; i++)
-		if (directory->open[i].name != NULL)
+		if (directory->open[i].name != nullptr)
 			(void) close(directory->open[i].fd);
 	if (directory->fd >= 0)
 		(void) close(directory->fd);

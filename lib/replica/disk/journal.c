@@ -23,13 +23,13 @@ uint8_t *
 buffer_extend(struct buffer *buffer, size_t len)
 {
 	if (len > SIZE_MAX / 2 - buffer->len)
-		return NULL;
+		return nullptr;
 	if (len >= buffer->room - buffer->len) {
 		const size_t room = buffer->len + buffer->len / 2 + len + 1;
 		uint8_t *data = realloc(buffer->data, room);
 
-		if (data == NULL)
-			return NULL;
+		if (data == nullptr)
+			return nullptr;
 		buffer->data = data;
 		buffer->room = room;
 	}
@@ -41,7 +41,7 @@ void
 buffer_free(struct buffer *buffer)
 {
 	free(buffer->data);
-	*buffer = (struct buffer) { 0 };
+	*buffer = (struct buffer) {};
 }
 
 static struct mark
@@ -114,7 +114,7 @@ journal_open(struct journal *journal, const char *name)
 
 	if ((error = files->size(files->context, journal->file, &journal->size)) != 0
 	    || (error = files->sync(files->context, journal->file)) != 0
-	    || (error = files->sync(files->context, NULL)) != 0
+	    || (error = files->sync(files->context, nullptr)) != 0
 	    || (error = journal_rewind(journal, owner)) != 0)
 		return error;
 	if (strcmp(owner, name) != 0)
@@ -158,7 +158,7 @@ body_read(const struct journal *journal, uint64_t len, struct buffer *body)
 	if (len == 0 || len % sizeof len != 0 || len > journal->size - journal->end)
 		return -EBADMSG;
 	body->len = 0;
-	if (len != (size_t) len || buffer_extend(body, (size_t) len) == NULL)
+	if (len != (size_t) len || buffer_extend(body, (size_t) len) == nullptr)
 		return -ENOMEM;
 	return bytes_read(journal, journal->end + JOURNAL_FRAME_BYTES, body->data, body->len);
 }
@@ -247,5 +247,5 @@ journal_publish(struct journal *journal, const char *file)
 	    || (error = files->rename(files->context, journal->file, file)) != 0)
 		return error;
 	journal->file = file;
-	return files->sync(files->context, NULL);
+	return files->sync(files->context, nullptr);
 }

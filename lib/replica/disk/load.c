@@ -29,11 +29,11 @@ piece_load(struct store *store, struct core *core, struct reader body)
 	if (!wire_get(&body, &head, sizeof head) || head.kind != STORE_PIECE
 	    || head.total > store->journal.size || head.index > INT64_MAX / 2)
 		return -EBADMSG;
-	if (snapshot->data == NULL) {
+	if (snapshot->data == nullptr) {
 		*snapshot = (struct snapshot) { .index = head.index, .total = head.total };
 		if (head.total < SIZE_MAX / 2)
 			snapshot->data = core->settings.snapshot_alloc((size_t) head.total);
-		if (snapshot->data == NULL)
+		if (snapshot->data == nullptr)
 			return -ENOMEM;
 		log_reset(&core->log, head.index);
 	}
@@ -48,9 +48,9 @@ piece_load(struct store *store, struct core *core, struct reader body)
 static void
 annex_load(struct loading *loading, struct reader body)
 {
-	struct wire_entry entry = { 0 };
+	struct wire_entry entry = {};
 
-	while (wire_entry_get(&body, &entry) != NULL)
+	while (wire_entry_get(&body, &entry) != nullptr)
 		continue;
 	loading->annex_len = entry.len == STORE_ANNEX_LEN && body.left <= sizeof loading->annex
 	    ? body.left : 0;
@@ -82,7 +82,7 @@ batch_load(struct loading *loading, struct core *core, struct reader body)
 static int
 records_load(struct store *store, struct loading *loading, struct core *core)
 {
-	struct buffer record = { 0 };
+	struct buffer record = {};
 	int result = 0, found = 0;
 
 	while (result == 0 && (found = journal_next(&store->journal, &record)) > 0) {
@@ -101,7 +101,7 @@ static int
 core_load(struct store *store, struct loading *loading, struct core *core)
 {
 	const int error = records_load(store, loading, core);
-	const bool has_snapshot = core->restore.data != NULL;
+	const bool has_snapshot = core->restore.data != nullptr;
 
 	core->restoring = has_snapshot ? RESTORE_DUE : RESTORE_NONE;
 	if (error != 0 || (loading->last.kind == 0 && !has_snapshot))
@@ -126,7 +126,7 @@ static int
 store_load(struct store *store, struct core *core)
 {
 	const uint64_t new_id = core->settings.id;
-	struct loading loading = { 0 };
+	struct loading loading = {};
 	int error = journal_open(&store->journal, store->name);
 
 	if (error != 0 || (error = core_load(store, &loading, core)) != 0 || loading.is_cut)

@@ -30,8 +30,8 @@ process_thread_start(void *(*run)(void *), void *argument)
 
 	(void) sigfillset(&all);
 	(void) pthread_sigmask(SIG_SETMASK, &all, &before);
-	error = pthread_create(&thread, NULL, run, argument);
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	error = pthread_create(&thread, nullptr, run, argument);
+	(void) pthread_sigmask(SIG_SETMASK, &before, nullptr);
 	return error == 0 && pthread_detach(thread) == 0;
 }
 
@@ -91,16 +91,16 @@ static bool
 process_is_ending(int pid)
 {
 	char text[1024];
-	glob_t threads = { 0 };
+	glob_t threads = {};
 	bool ends;
 
 	(void) snprintf(text, sizeof text, "/proc/%d/task/*/stat", pid);
-	ends = glob(text, GLOB_NOSORT, NULL, &threads) == 0;
+	ends = glob(text, GLOB_NOSORT, nullptr, &threads) == 0;
 	for (size_t i = 0; ends && i < threads.gl_pathc; i++) {
 		FILE *file = descriptor_fopen(threads.gl_pathv[i]);
 		unsigned long long flags, pending;
 
-		if (file == NULL)
+		if (file == nullptr)
 			continue;
 		text[fread(text, 1, sizeof text - 1, file)] = '\0';
 		(void) fclose(file);
@@ -117,15 +117,15 @@ bool
 lock_holder_is_ending(int fd)
 {
 	struct stat status;
-	FILE *locks = fstat(fd, &status) == 0 ? descriptor_fopen("/proc/locks") : NULL;
+	FILE *locks = fstat(fd, &status) == 0 ? descriptor_fopen("/proc/locks") : nullptr;
 	unsigned long long inode;
 	bool ends = false;
 	char line[256];
 	int pid;
 
-	if (locks == NULL)
+	if (locks == nullptr)
 		return false;
-	while (!ends && fgets(line, sizeof line, locks) != NULL)
+	while (!ends && fgets(line, sizeof line, locks) != nullptr)
 		if (sscanf(line, "%*s FLOCK %*s %*s %d %*x:%*x:%llu", &pid, &inode) == 2)
 			ends = inode == status.st_ino && process_is_ending(pid);
 	(void) fclose(locks);

@@ -5,7 +5,6 @@
  */
 #ifndef REPLICA_PROCESS_H
 #define REPLICA_PROCESS_H
-#include <stdbool.h>
 #include <sys/queue.h>
 
 struct private_fd {

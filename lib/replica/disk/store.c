@@ -61,24 +61,24 @@ source_find(struct store *store, struct core *core, uint64_t now_ns)
 		return &core->restore;
 	assert(core->failed == 0 || store->snapshot_index >= core->skipped);
 	if (now_ns < store->compact_ns && !(needed && store->failure_count > 0))
-		return NULL;
-	if (core->fetch.snapshot.data != NULL && !needed)
+		return nullptr;
+	if (core->fetch.snapshot.data != nullptr && !needed)
 		return &core->fetch.snapshot;
 	if (!needed && !runs)
-		return NULL;
+		return nullptr;
 	store->compact_index = least(store->compact_index, core->applied);
 	snapshot = core_snapshot_lend(core, store->compact_index, now_ns);
 	if (core->offer.state == OFFER_FAILED) {
 		store->compact_ns = now_ns + COMPACT_AGAIN_NS;
 		store->failure_count = 0;
 	}
-	return snapshot != NULL && snapshot->index >= core->log.base ? snapshot : NULL;
+	return snapshot != nullptr && snapshot->index >= core->log.base ? snapshot : nullptr;
 }
 
 static bool
 next_is_due(const struct store *store, const struct core *core, const struct snapshot *source)
 {
-	if (source == NULL)
+	if (source == nullptr)
 		return store->next.serial != 0;
 	return source != &core->fetch.snapshot || source->filled >= store->piece_bytes
 	    + (source->serial == store->next.serial ? store->next.copied : 0);
@@ -118,10 +118,10 @@ record_begin(struct store *store, struct buffer *record, const void *head, size_
 {
 	uint8_t *at = buffer_extend(record, JOURNAL_FRAME_BYTES + head_len + len);
 
-	if (at != NULL)
+	if (at != nullptr)
 		return wire_put(at + JOURNAL_FRAME_BYTES, head, head_len);
 	store->error = -ENOMEM;
-	return NULL;
+	return nullptr;
 }
 
 static size_t
@@ -146,7 +146,7 @@ batch_make(struct store *store, const struct core *core, struct buffer *record, 
 		len += entry_size(core, i);
 	at = record_begin(store, record, &head, sizeof head,
 	    len + (with_state ? sizeof annex_mark + annex_len : 0));
-	if (at == NULL)
+	if (at == nullptr)
 		return;
 	if (with_state)
 		at = mempcpy(at, state, (size_t) head.state_bytes);
@@ -162,7 +162,7 @@ piece_make(struct store *store, const struct snapshot *source, size_t len)
 	const struct store_piece head = { STORE_PIECE, source->index, source->total };
 	uint8_t *at = record_begin(store, &store->work.piece, &head, sizeof head, wire_padded(len));
 
-	if (at != NULL)
+	if (at != nullptr)
 		memset(mempcpy(at, source->data + store->next.copied, len), 0,
 		    wire_padded(len) - len);
 	store->next.copied += len;
@@ -227,8 +227,8 @@ store_take(struct store *store, struct core *core, uint64_t now_ns)
 		    core->disk.serial != store->serial);
 	source = source_find(store, core, now_ns);
 	store->work.is_optional = !snapshot_is_needed(store, core);
-	store->work.drops = source == NULL && store->next.serial != 0;
-	if (source == NULL)
+	store->work.drops = source == nullptr && store->next.serial != 0;
+	if (source == nullptr)
 		store->next.serial = 0;
 	else if (next_is_due(store, core, source))
 		next_take(store, core, source);
@@ -298,7 +298,7 @@ store_write(struct store *store)
 	if (error == 0 && store->has_snapshot && !store->used) {
 		store->used = true;
 		if ((error = files->write(files->context, STORE_USED_FILE, 0, "", 0)) == 0)
-			error = files->sync(files->context, NULL);
+			error = files->sync(files->context, nullptr);
 	}
 	if (error != 0 || store->work.drops || store->work.next_error != 0)
 		(void) files->remove(files->context, STORE_NEXT_FILE);

@@ -15,7 +15,7 @@ suspect_put(uint8_t *at, const struct wire_suspect *suspect)
 struct wire_suspect
 suspect_read(const struct files *files, const char *file)
 {
-	struct wire_suspect suspect = { 0 };
+	struct wire_suspect suspect = {};
 	uint64_t words[SUSPECT_BYTES / sizeof(uint64_t)];
 
 	if (files->read(files->context, file, 0, words, sizeof words) == 0

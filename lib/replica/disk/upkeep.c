@@ -19,7 +19,7 @@ upkeep_take(struct store *store, uint64_t now_ns)
 	struct upkeep *upkeep = &store->upkeep;
 
 	if (upkeep->look_ns == 0 || store->work.publishes) {
-		upkeep->reader.files = NULL;
+		upkeep->reader.files = nullptr;
 		upkeep->read_ns = now_ns + PASS_PAUSE_NS;
 	}
 	store->work.looks = now_ns >= upkeep->look_ns;
@@ -51,7 +51,7 @@ pass_continue(struct store *store)
 	const struct journal *journal = &store->journal;
 	struct journal *reader = &store->upkeep.reader;
 	const uint64_t start = reader->end;
-	struct buffer record = { 0 };
+	struct buffer record = {};
 	int result = 1;
 
 	reader->size = journal->size;
@@ -72,7 +72,8 @@ upkeep_run(struct store *store)
 	if (error == 0 && store->work.probes)
 		error = journal_sync(&store->journal);
 	if (error == 0 && store->work.reads)
-		store->work.is_rotten = !((store->upkeep.reader.files != NULL || pass_begin(store))
+		store->work.is_rotten =
+		    !((store->upkeep.reader.files != nullptr || pass_begin(store))
 		    && pass_continue(store));
 	return error;
 }
@@ -88,7 +89,7 @@ upkeep_done(struct store *store, struct core *core, uint64_t now_ns)
 	core->disk.rotten |= store->work.is_rotten;
 	upkeep->read_ns = now_ns + (most(upkeep->read_bytes / LOOK_BYTES, 1) - 1) * LOOK_NS;
 	if (store->work.is_rotten || upkeep->reader.end >= store->journal.end) {
-		upkeep->reader.files = NULL;
+		upkeep->reader.files = nullptr;
 		upkeep->read_ns += PASS_PAUSE_NS;
 	}
 }

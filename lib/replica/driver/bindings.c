@@ -38,9 +38,9 @@ corosync_replica_stop(replica_handle_t handle, const char *reason)
 	struct replica *replica = replica_enter(handle);
 	char text[REASON_BYTES];
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	if (reason == NULL)
+	if (reason == nullptr)
 		return replica_leave(handle, replica, CS_ERR_INVALID_PARAM);
 	reason_make(text, "", reason);
 	core_stop(&replica->core, "%s", text);
@@ -55,9 +55,9 @@ corosync_replica_warn(replica_handle_t handle, const char *text)
 	struct replica *replica = replica_enter(handle);
 	char warning[REASON_BYTES] = "";
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	if (text != NULL)
+	if (text != nullptr)
 		reason_make(warning, "The replica is ready, but ", text);
 	core_warn(&replica->core, warning);
 	shell_settle(replica);

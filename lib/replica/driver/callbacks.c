@@ -36,7 +36,7 @@ digest_make(struct replica *replica)
 static bool
 changed_is_wanted(const struct replica *replica)
 {
-	if (replica->callbacks.changed == NULL)
+	if (replica->callbacks.changed == nullptr)
 		return false;
 	if (!flag_read(&replica->closing))
 		return true;
@@ -54,14 +54,14 @@ job_call(struct replica *replica, const struct job *job, const struct replica_st
 		ok = calls->restore(replica->context, job->data, job->len) == 0;
 	if (ok && job->kind == JOB_APPLY)
 		ok = crash_watch(replica, job,
-		    flag_read(&replica->closing) ? NULL : job->cookie) == 0;
+		    flag_read(&replica->closing) ? nullptr : job->cookie) == 0;
 	if (job->kind == JOB_CHANGED && changed_is_wanted(replica))
 		calls->changed(replica->context, status);
 	if (flag_read(&replica->closing))
 		return ok;
 	if (ok && job->kind == JOB_DIGEST)
 		digest_make(replica);
-	if (job->requested && calls->done != NULL)
+	if (job->requested && calls->done != nullptr)
 		calls->done(replica->context, job->cookie,
 		    ok || job->kind == JOB_DONE ? job->outcome : REPLICA_UNKNOWN);
 	return ok;
@@ -99,7 +99,7 @@ batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
 	shell_unlock(replica);
 	for (; called < left && !pauses && !flag_read(&replica->mute); called++) {
 		good += job_call(replica, &jobs[called], &status, good == called);
-		command_count += jobs[called].kind == JOB_APPLY && jobs[called].data != NULL;
+		command_count += jobs[called].kind == JOB_APPLY && jobs[called].data != nullptr;
 		pauses = good > called && called + 1 < left && (called + 1 == count_max
 		    || jobs[called + 1].kind != JOB_APPLY
 		    || clock_read_ns(CLOCK_MONOTONIC_COARSE) != tick_ns);
@@ -118,7 +118,7 @@ batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
 	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->mute)
 		snapshot_make(replica);
 	else if (jobs[count - 1].kind == JOB_SNAPSHOT)
-		core_snapshot_made(&replica->core, NULL, 0, *now_ns);
+		core_snapshot_made(&replica->core, nullptr, 0, *now_ns);
 	if (jobs[count - 1].kind == JOB_SNAPSHOT)
 		*now_ns = shell_now_ns(replica);
 	return count;
@@ -171,7 +171,7 @@ jobs_run(struct replica *replica, bool once)
 
 	replica->in_jobs = true;
 	if (now_ns >= replica->timer_ns) {
-		(void) timerfd_settime(replica->timer_fd, 0, &(struct itimerspec) { 0 }, NULL);
+		(void) timerfd_settime(replica->timer_fd, 0, &(struct itimerspec) {}, nullptr);
 		replica->timer_ns = NEVER;
 	}
 	do {

@@ -71,12 +71,12 @@ static bool
 jobs_announce(struct replica *replica)
 {
 	const struct core *core = &replica->core;
-	struct itimerspec time = { 0 };
+	struct itimerspec time = {};
 
 	if (core->requests.earliest_ns < replica->timer_ns) {
 		replica->timer_ns = core->requests.earliest_ns;
 		time.it_value = steady_wait(shell_now_ns(replica), replica->timer_ns);
-		(void) timerfd_settime(replica->timer_fd, 0, &time, NULL);
+		(void) timerfd_settime(replica->timer_fd, 0, &time, nullptr);
 	}
 	if (replica->closing && !replica->mute && core_has_job(core))
 		(void) pthread_cond_broadcast(&replica->ended);
@@ -201,7 +201,7 @@ events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit
 	/* The lock is not fair, and a donor always has more to do. */
 	if (begin_ns != 0 && now_ns - begin_ns > 5 * YIELD_NS)
 		clock_sleep(YIELD_NS);
-	(void) ppoll(fds, FD_COUNT, &wait, NULL);
+	(void) ppoll(fds, FD_COUNT, &wait, nullptr);
 	if (fds[FD_WAKE].revents != 0)
 		(void) eventfd_read(replica->wake_fd, &count);
 	(void) pthread_mutex_lock(&replica->lock);
@@ -415,5 +415,5 @@ connection_run(void *argument)
 	if (ending_get(replica) == ENDING_RELEASED)
 		shell_handle_put(replica);
 	shell_put(replica);
-	return NULL;
+	return nullptr;
 }

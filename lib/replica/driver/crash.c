@@ -22,7 +22,7 @@
 struct watch {				/* of one thread */
 	struct replica *volatile replica;
 	const struct job *volatile job;	/* NULL: it is not in apply() */
-	_Alignas(16) char stack[STACK_BYTES];
+	alignas(16) char stack[STACK_BYTES];
 };
 
 struct call {				/* of apply() */
@@ -64,7 +64,7 @@ on_signal(int number, siginfo_t *info, void *context)
 	const struct watch *watch = pthread_getspecific(watch_key);
 	const bool is_fault = info->si_code > 0;
 	const bool is_own = getpid() == watched_pid && (is_fault || info->si_pid == watched_pid);
-	const bool is_accused = is_own && watch != NULL && watch->job != NULL;
+	const bool is_accused = is_own && watch != nullptr && watch->job != nullptr;
 	const int error = errno;
 
 	if (is_accused && crash_note_write(watch->replica, SUSPECT_CRASH_FILE, watch->job))
@@ -84,9 +84,9 @@ on_signal(int number, siginfo_t *info, void *context)
 static void
 on_program_exit(void)
 {
-	const struct watch *watch = has_key ? pthread_getspecific(watch_key) : NULL;
+	const struct watch *watch = has_key ? pthread_getspecific(watch_key) : nullptr;
 
-	if (watch != NULL && watch->job != NULL && getpid() == watched_pid)
+	if (watch != nullptr && watch->job != nullptr && getpid() == watched_pid)
 		unfinished_end(watch->replica, watch->job, false);
 }
 
@@ -95,8 +95,8 @@ watch_free(void *watch)
 {
 	stack_t stack;
 
-	if (sigaltstack(NULL, &stack) == 0 && stack.ss_sp == ((struct watch *) watch)->stack)
-		(void) sigaltstack(&(stack_t) { .ss_flags = SS_DISABLE }, NULL);
+	if (sigaltstack(nullptr, &stack) == 0 && stack.ss_sp == ((struct watch *) watch)->stack)
+		(void) sigaltstack(&(stack_t) { .ss_flags = SS_DISABLE }, nullptr);
 	free(watch);
 }
 
@@ -112,12 +112,12 @@ signals_catch(void)
 	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0] && has_key; i++) {
 		struct sigaction action;
 
-		if (sigaction(numbers[i], NULL, &action) != 0 || action.sa_handler == SIG_IGN)
+		if (sigaction(numbers[i], nullptr, &action) != 0 || action.sa_handler == SIG_IGN)
 			continue;
 		earlier[numbers[i]] = action;
 		action.sa_sigaction = on_signal;
 		action.sa_flags |= SA_SIGINFO | SA_ONSTACK;
-		(void) sigaction(numbers[i], &action, NULL);
+		(void) sigaction(numbers[i], &action, nullptr);
 	}
 }
 
@@ -131,15 +131,15 @@ watch_new(void)
 	stack_t stack;
 
 	(void) pthread_once(&once, signals_catch);
-	if (!has_key || (watch = calloc(1, sizeof *watch)) == NULL)
-		return NULL;
+	if (!has_key || (watch = calloc(1, sizeof *watch)) == nullptr)
+		return nullptr;
 	if (pthread_setspecific(watch_key, watch) != 0) {
 		free(watch);
-		return NULL;
+		return nullptr;
 	}
-	if (sigaltstack(NULL, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0)
+	if (sigaltstack(nullptr, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0)
 		(void) sigaltstack(&(stack_t) { .ss_sp = watch->stack, .ss_size = STACK_BYTES },
-		    NULL);
+		    nullptr);
 	return watch;
 }
 
@@ -147,9 +147,9 @@ static struct watch *
 watch_get(void)
 {
 	struct watch *watch = __atomic_load_n(&has_key, __ATOMIC_ACQUIRE)
-	    ? pthread_getspecific(watch_key) : NULL;
+	    ? pthread_getspecific(watch_key) : nullptr;
 
-	return watch != NULL ? watch : watch_new();
+	return watch != nullptr ? watch : watch_new();
 }
 
 /* The program has got past the command that the file names. */
@@ -166,15 +166,15 @@ file_outdate(struct replica *replica, const char *file, uint64_t *position, cons
 static void
 call_end(const struct call *call)
 {
-	if (call->watch != NULL)
-		call->watch->job = NULL;
+	if (call->watch != nullptr)
+		call->watch->job = nullptr;
 	unfinished_end(call->replica, call->job, call->result == 0);
 }
 
 static int
 apply_call(const struct replica *replica, const struct job *job, void *cookie)
 {
-	if (job->data == NULL)
+	if (job->data == nullptr)
 		return 0;
 	return replica->callbacks.apply(replica->context, job->data, job->len, cookie);
 }
@@ -183,10 +183,10 @@ static int
 apply_watch(struct replica *replica, const struct job *job, void *cookie)
 {
 	struct call call __attribute__((cleanup(call_end))) = { .replica = replica, .job = job,
-	    .watch = job->data != NULL ? watch_get() : NULL, .result = -1 };
+	    .watch = job->data != nullptr ? watch_get() : nullptr, .result = -1 };
 
 	unfinished_begin(replica, job);
-	if (call.watch != NULL) {
+	if (call.watch != nullptr) {
 		call.watch->replica = replica;
 		call.watch->job = job;
 	}

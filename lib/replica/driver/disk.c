@@ -38,8 +38,8 @@ disk_fail(struct replica *replica, int error)
 		return;
 	if (error == -EACCES)
 		(void) snprintf(advice, sizeof advice, " User %u must own %s%s.",
-		    (unsigned int) geteuid(), file != NULL ? "it and " : "it and its files",
-		    file != NULL ? file : "");
+		    (unsigned int) geteuid(), file != nullptr ? "it and " : "it and its files",
+		    file != nullptr ? file : "");
 	core_stop(&replica->core, "The directory %s%s cannot be used: %s.%s",
 	    path != replica->directory ? "..." : "", path, error_explain(error), advice);
 	replica->core.status.cause = REPLICA_CAUSE_DISK;
@@ -129,7 +129,7 @@ disk_run(void *argument)
 	(void) pthread_cond_broadcast(&replica->ended);
 	(void) pthread_mutex_unlock(&replica->lock);
 	shell_put(replica);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -148,12 +148,12 @@ disk_wake(struct replica *replica, uint64_t now_ns)
 static const char *
 path_find(struct writer *disk, const char *path)
 {
-	char *here = disk->path == NULL && path[0] != '/' ? get_current_dir_name() : NULL;
+	char *here = disk->path == nullptr && path[0] != '/' ? get_current_dir_name() : nullptr;
 
-	if (here != NULL && asprintf(&disk->path, "%s/%s", here, path) < 0)
-		disk->path = NULL;
+	if (here != nullptr && asprintf(&disk->path, "%s/%s", here, path) < 0)
+		disk->path = nullptr;
 	free(here);
-	return disk->path != NULL ? disk->path : path;
+	return disk->path != nullptr ? disk->path : path;
 }
 
 static int
@@ -197,17 +197,17 @@ void
 disk_reopen(struct replica *replica)
 {
 	struct core_settings settings = replica->core.settings;
-	struct core *loaded = may_reopen(replica) ? malloc(sizeof *loaded) : NULL;
+	struct core *loaded = may_reopen(replica) ? malloc(sizeof *loaded) : nullptr;
 	int error;
 
-	if (loaded == NULL || getrandom(&settings.id, sizeof settings.id, 0) < 0) {
+	if (loaded == nullptr || getrandom(&settings.id, sizeof settings.id, 0) < 0) {
 		free(loaded);
 		store_vanish(&replica->core);
 		return;
 	}
 	core_note(&replica->core, "The path leads to another directory now, which is read. The "
 	    "earlier one stays at position %" PRIu64 ".", replica->core.commit);
-	settings.note = NULL;
+	settings.note = nullptr;
 	core_init(loaded, &settings);
 	(void) pthread_mutex_unlock(&replica->lock);
 	error = disk_load(replica, loaded);

@@ -29,7 +29,8 @@ shell_nodes_read(cmap_handle_t cmap, struct nodes *nodes)
 	cs_error_t error = cmap_iter_init(cmap, "nodelist.node.", &keys);
 
 	nodes->count = nodes->id_count = 0;
-	while (error == CS_OK && (error = cmap_iter_next(cmap, keys, key, NULL, NULL)) == CS_OK)
+	while (error == CS_OK
+	    && (error = cmap_iter_next(cmap, keys, key, nullptr, nullptr)) == CS_OK)
 		key_take(cmap, key, nodes);
 	(void) cmap_iter_finalize(cmap, keys);
 	if (error == CS_ERR_NO_SECTIONS && nodes->count == 0)

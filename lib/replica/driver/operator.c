@@ -34,9 +34,9 @@ static struct replica *
 replica_hold(struct operator *operator)
 {
 	(void) pthread_mutex_lock(&operator->lock);
-	if (operator->replica == NULL) {
+	if (operator->replica == nullptr) {
 		(void) pthread_mutex_unlock(&operator->lock);
-		return NULL;
+		return nullptr;
 	}
 	(void) pthread_mutex_lock(&operator->replica->lock);
 	return operator->replica;
@@ -62,9 +62,9 @@ operator_wait(const struct operator *operator, int fd, int timeout_ms)
 static void
 upload_drop(struct snapshot *upload)
 {
-	if (upload->data != NULL)
+	if (upload->data != nullptr)
 		snapshot_free(upload->data, (size_t) upload->total);
-	upload->data = NULL;
+	upload->data = nullptr;
 }
 
 static uint64_t
@@ -95,21 +95,20 @@ tool_has_left(cpg_handle_t cpg, const struct cpg_address *tool)
 }
 
 static void
-on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t nodeid, uint32_t pid,
+on_message(cpg_handle_t cpg, const struct cpg_name *, uint32_t nodeid, uint32_t pid,
     void *message, size_t len)
 {
 	struct answers *answers = &current->answers;
 	const struct cpg_address tool = { .nodeid = nodeid, .pid = pid };
 	const uint64_t serial = answers->upload.serial;
-	struct operator_head order = { 0 };
+	struct operator_head order = {};
 	struct replica *replica;
 	bool answered;
 
-	(void) group;
 	if (order_read(&order, message, len) && order.replica == answers->id
 	    && tool_has_left(cpg, &tool))
 		return;
-	if ((replica = replica_hold(current)) == NULL)
+	if ((replica = replica_hold(current)) == nullptr)
 		return;
 	shell_settle(replica);
 	answers->user = geteuid();
@@ -133,10 +132,10 @@ orders_withdraw(struct operator *operator, const struct cpg_address *left, size_
 {
 	struct replica *replica = replica_hold(operator);
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return;
 	if (tool_is_among(&operator->restarter, left, left_count)) {
-		operator->restarter = (struct cpg_address) { 0 };
+		operator->restarter = (struct cpg_address) {};
 		core_restart_withdraw(&replica->core);
 	}
 	if (tool_is_among(&operator->uploader, left, left_count))
@@ -163,9 +162,9 @@ static bool
 operator_may_connect(struct operator *operator)
 {
 	const struct replica *replica = replica_hold(operator);
-	const bool may = replica != NULL && (replica->connected || replica->core.stopped);
+	const bool may = replica != nullptr && (replica->connected || replica->core.stopped);
 
-	if (replica != NULL)
+	if (replica != nullptr)
 		replica_release(operator);
 	return may;
 }
@@ -207,7 +206,7 @@ operator_run(void *argument)
 	    pause_ms += pause_ms < RECONNECT_MS)
 		operator_serve(current);
 	operator_free(current);
-	return NULL;
+	return nullptr;
 }
 
 struct operator *
@@ -215,9 +214,9 @@ operator_start(struct replica *replica)
 {
 	struct operator *operator = calloc(1, sizeof *operator);
 
-	if (operator == NULL)
-		return NULL;
-	(void) pthread_mutex_init(&operator->lock, NULL);
+	if (operator == nullptr)
+		return nullptr;
+	(void) pthread_mutex_init(&operator->lock, nullptr);
 	operator->replica = replica;
 	operator->group = replica->group;
 	memcpy(operator->group.value, OPERATOR_GROUP_PREFIX, sizeof OPERATOR_GROUP_PREFIX - 1);
@@ -226,16 +225,16 @@ operator_start(struct replica *replica)
 	    && process_thread_start(operator_run, operator))
 		return operator;
 	operator_free(operator);
-	return NULL;
+	return nullptr;
 }
 
 void
 operator_stop(struct operator *operator)
 {
-	if (operator == NULL)
+	if (operator == nullptr)
 		return;
 	(void) pthread_mutex_lock(&operator->lock);
-	operator->replica = NULL;
+	operator->replica = nullptr;
 	(void) pthread_mutex_unlock(&operator->lock);
 	(void) eventfd_write(operator->stop_fd, 1);
 }

@@ -10,7 +10,7 @@
 #include "lib/client/signals.h"
 #include "lib/replica/driver/shell.h"
 
-static _Thread_local volatile bool is_entered;
+static thread_local volatile bool is_entered;
 
 bool
 corosync_replica_is_entered(void)

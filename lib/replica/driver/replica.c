@@ -103,7 +103,7 @@ replica_enter(replica_handle_t handle)
 	void *object;
 
 	if (corosync_replica_is_entered() || client_handle_get(&handles, handle, &object) != CS_OK)
-		return NULL;
+		return nullptr;
 	shell_lock(object);
 	return object;
 }
@@ -132,7 +132,7 @@ options_are_valid(const struct replica_options *options)
 			return false;
 	return options->count <= REPLICA_COUNT_MAX && options->restart <= 1
 	    && options->wait_if_lost <= 1 && options->changed_on_close <= 1
-	    && (options->directory == NULL || options->directory[0] != '\0')
+	    && (options->directory == nullptr || options->directory[0] != '\0')
 	    && options->lease_ms <= LEASE_MS_MAX
 	    && (options->lease_ms == 0 || options->lease_ms >= LEASE_MS_MIN);
 }
@@ -149,22 +149,22 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.dispute_keep_bytes = 128u << 20,
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
 		.snapshot_resize = snapshot_resize, .snapshot_peek = snapshot_peek,
-		.version = options->version, .durable = options->directory != NULL,
-		.digests = options->digest != NULL, .waits_if_lost = options->wait_if_lost != 0,
+		.version = options->version, .durable = options->directory != nullptr,
+		.digests = options->digest != nullptr, .waits_if_lost = options->wait_if_lost != 0,
 		.note = shell_note,
 	};
 	const bool has_id = getrandom(&settings.id, sizeof settings.id, 0) == sizeof settings.id;
 
-	(void) pthread_mutex_init(&replica->lock, NULL);
-	(void) pthread_cond_init(&replica->ended, NULL);
-	(void) pthread_cond_init(&replica->disk.wake, NULL);
+	(void) pthread_mutex_init(&replica->lock, nullptr);
+	(void) pthread_cond_init(&replica->ended, nullptr);
+	(void) pthread_cond_init(&replica->disk.wake, nullptr);
 	core_init(&replica->core, &settings);
 	if (options->restart != 0)
 		core_restart(&replica->core);
 	replica->digest = options->digest;
 	replica->changed_on_close = options->changed_on_close != 0
-	    && replica->callbacks.changed != NULL;
-	replica->directory = settings.durable ? strdup(options->directory) : NULL;
+	    && replica->callbacks.changed != nullptr;
+	replica->directory = settings.durable ? strdup(options->directory) : nullptr;
 	replica->users = 1;
 	replica->making.file = replica->crash_fd = replica->unfinished.replay_fd = -1;
 	replica->batch_count = 1;
@@ -175,7 +175,8 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	replica->wake_fd = descriptor_lift(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
 	replica->timer_fd = descriptor_lift(timerfd_create(CLOCK_MONOTONIC,
 	    TFD_CLOEXEC | TFD_NONBLOCK));
-	return has_id && replica->wake_fd >= 0 && (replica->directory != NULL || !settings.durable)
+	return has_id && replica->wake_fd >= 0
+	    && (replica->directory != nullptr || !settings.durable)
 	    && epoll_ctl(replica->fd, EPOLL_CTL_ADD, replica->jobs_fd, &event) == 0
 	    && epoll_ctl(replica->fd, EPOLL_CTL_ADD, replica->timer_fd, &event) == 0;
 }
@@ -188,7 +189,7 @@ replica_start(replica_handle_t *handle, const char *name, const replica_callback
 	struct replica *replica = calloc(1, sizeof *replica);
 	cs_error_t error;
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_NO_MEMORY;
 	replica->callbacks = *callbacks;
 	replica->context = context;
@@ -205,13 +206,13 @@ replica_start(replica_handle_t *handle, const char *name, const replica_callback
 	replica->handle = *handle;
 	replica->users++;
 	(void) pthread_mutex_lock(&replica->lock);
-	if (replica->directory != NULL)
+	if (replica->directory != nullptr)
 		disk_start(replica);
 	shell_announce(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	replica->thread_runs = true;
 	replica->operator = operator_start(replica);
-	if (replica->operator != NULL && process_thread_start(connection_run, replica))
+	if (replica->operator != nullptr && process_thread_start(connection_run, replica))
 		return CS_OK;
 	(void) __atomic_sub_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 	replica->thread_runs = false;
@@ -228,10 +229,11 @@ replica_initialize(replica_handle_t *handle, const char *name,
 	static const struct replica_options defaults;
 	cs_error_t error;
 
-	if (options == NULL)
+	if (options == nullptr)
 		options = &defaults;
-	if (handle == NULL || name == NULL || name[0] == '\0' || callbacks == NULL
-	    || callbacks->apply == NULL || callbacks->snapshot == NULL || callbacks->restore == NULL
+	if (handle == nullptr || name == nullptr || name[0] == '\0' || callbacks == nullptr
+	    || callbacks->apply == nullptr || callbacks->snapshot == nullptr
+	    || callbacks->restore == nullptr
 	    || !options_are_valid(options))
 		return CS_ERR_INVALID_PARAM;
 	if (strlen(name) > REPLICA_NAME_MAX)
@@ -339,7 +341,7 @@ replica_end_later(replica_handle_t handle, replica_closed_t *closed)
 	replica = object;
 	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
 	__atomic_store_n(&replica->closing, true, __ATOMIC_RELAXED);
-	if (closed != NULL)
+	if (closed != nullptr)
 		*closed = REPLICA_CLOSED_UNKNOWN;
 	__atomic_store_n(&replica->ending, ENDING_ASKED, __ATOMIC_RELEASE);
 	shell_wake(replica);
@@ -355,7 +357,7 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 	struct replica *replica = replica_enter(handle);
 	uint64_t deadline_ns;
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return corosync_replica_is_entered() ? replica_end_later(handle, closed)
 		    : CS_ERR_BAD_HANDLE;
 	if (client_handle_close(&handles, handle) != CS_OK)
@@ -367,7 +369,7 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 	pthread_cleanup_push(close_abandon, replica);
 	handover_run(replica, deadline_ns);
 	pthread_cleanup_pop(0);
-	if (closed != NULL)
+	if (closed != nullptr)
 		*closed = replica->core.close.result;
 	threads_end(replica, deadline_ns);
 	return replica_leave(handle, replica, CS_OK);
@@ -383,7 +385,7 @@ replica_close(replica_handle_t handle, int timeout_ms, replica_closed_t *closed)
 cs_error_t
 replica_finalize(replica_handle_t handle)
 {
-	return replica_end(handle, REPLICA_CLOSE_MS, true, NULL);
+	return replica_end(handle, REPLICA_CLOSE_MS, true, nullptr);
 }
 
 /* --- callbacks ----------------------------------------------------------------------------- */
@@ -457,7 +459,7 @@ replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags)
 	struct replica *replica = replica_enter(handle);
 	cs_error_t error;
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	if (flags < CS_DISPATCH_ONE || flags > CS_DISPATCH_ONE_NONBLOCKING)
 		return replica_leave(handle, replica, CS_ERR_INVALID_PARAM);
@@ -478,11 +480,11 @@ replica_fd_get(replica_handle_t handle, int *fd)
 {
 	struct replica *replica = replica_enter(handle);
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	if (fd != NULL)
+	if (fd != nullptr)
 		*fd = replica->fd;
-	return replica_leave(handle, replica, fd != NULL ? CS_OK : CS_ERR_INVALID_PARAM);
+	return replica_leave(handle, replica, fd != nullptr ? CS_OK : CS_ERR_INVALID_PARAM);
 }
 
 /* --- requests ------------------------------------------------------------------------------ */
@@ -497,7 +499,7 @@ request_make(replica_handle_t handle, const void *data, uint64_t len, int timeou
 	uint64_t deadline_ns;
 	bool burst;
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	deadline_ns = timeout_ms < 0 ? NEVER
 	    : shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
@@ -514,7 +516,7 @@ request_make(replica_handle_t handle, const void *data, uint64_t len, int timeou
 cs_error_t
 replica_submit(replica_handle_t handle, const void *data, size_t len, int timeout_ms, void *request)
 {
-	if (data == NULL && len > 0)
+	if (data == nullptr && len > 0)
 		return CS_ERR_INVALID_PARAM;
 	if (len > REPLICA_COMMAND_MAX)
 		return CS_ERR_TOO_BIG;
@@ -524,7 +526,7 @@ replica_submit(replica_handle_t handle, const void *data, size_t len, int timeou
 cs_error_t
 replica_barrier(replica_handle_t handle, int timeout_ms, void *request)
 {
-	return request_make(handle, NULL, WIRE_BARRIER, timeout_ms, request);
+	return request_make(handle, nullptr, WIRE_BARRIER, timeout_ms, request);
 }
 
 cs_error_t
@@ -533,9 +535,9 @@ replica_status_get(replica_handle_t handle, struct replica_status *status)
 	CANCEL_DEFER;
 	struct replica *replica = replica_enter(handle);
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
-	if (status == NULL)
+	if (status == nullptr)
 		return replica_leave(handle, replica, CS_ERR_INVALID_PARAM);
 	shell_settle(replica);
 	*status = shell_status(replica);
@@ -546,9 +548,9 @@ cs_error_t
 replica_leading_term(replica_handle_t handle, uint64_t *term)
 {
 	struct replica_status status;
-	const cs_error_t error = replica_status_get(handle, term != NULL ? &status : NULL);
+	const cs_error_t error = replica_status_get(handle, term != nullptr ? &status : nullptr);
 
-	if (error == CS_OK && term != NULL)
+	if (error == CS_OK && term != nullptr)
 		*term = status.leader_until_ns != 0 ? status.term : 0;
 	return error;
 }
@@ -558,10 +560,10 @@ replica_resign(replica_handle_t handle)
 {
 	struct replica *replica = replica_enter(handle);
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	core_resign(&replica->core);
-	if (replica->callbacks.changed == NULL)
+	if (replica->callbacks.changed == nullptr)
 		core_notice_waive(&replica->core);
 	shell_settle(replica);
 	return replica_leave(handle, replica, CS_OK);
@@ -572,7 +574,7 @@ replica_restart(replica_handle_t handle)
 {
 	struct replica *replica = replica_enter(handle);
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return CS_ERR_BAD_HANDLE;
 	if (replica->core.stopped)
 		return replica_leave(handle, replica, CS_ERR_FAILED_OPERATION);

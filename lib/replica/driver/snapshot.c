@@ -23,21 +23,21 @@
 void *
 snapshot_alloc(size_t bytes)
 {
-	void *data = mmap(NULL, bytes + 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1,
-	    0);
+	void *data = mmap(nullptr, bytes + 1, PROT_READ | PROT_WRITE,
+	    MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
 	if (data != MAP_FAILED) {
 		(void) madvise(data, bytes + 1, MADV_HUGEPAGE);
 		return data;
 	}
-	return NULL;
+	return nullptr;
 }
 
 void *
 snapshot_resize(void *data, size_t bytes, size_t new_bytes)
 {
 	data = mremap(data, bytes + 1, new_bytes + 1, MREMAP_MAYMOVE);
-	return data != MAP_FAILED ? data : NULL;
+	return data != MAP_FAILED ? data : nullptr;
 }
 
 /* The blocks tell how much is written, also if the program has set the size first. */
@@ -65,7 +65,7 @@ mapping_free(void *data)
 		(void) madvise((uint8_t *) data + at, step, MADV_REMOVE);
 		(void) munmap((uint8_t *) data + at, step);
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* To free a gibibyte takes longer than a command may wait. */
@@ -83,28 +83,28 @@ snapshot_free(void *data, size_t bytes)
 static void
 snapshot_end(struct replica *replica, int file, bool written)
 {
-	struct stat status = { 0 };
+	struct stat status = {};
 	void *data = MAP_FAILED;
 
 	if (written && fstat(file, &status) == 0)
-		data = mmap(NULL, (size_t) status.st_size + 1, PROT_READ | PROT_WRITE, MAP_SHARED,
-		    file, 0);
+		data = mmap(nullptr, (size_t) status.st_size + 1, PROT_READ | PROT_WRITE,
+		    MAP_SHARED, file, 0);
 	if (file >= 0)
 		(void) close(file);
 	replica->making.file = -1;
 	if (data != MAP_FAILED)
 		backlog_snapshot_note(&replica->core, (size_t) status.st_size,
 		    shell_now_ns(replica) - replica->core.offer.begun_ns);
-	core_snapshot_made(&replica->core, data == MAP_FAILED ? NULL : data,
+	core_snapshot_made(&replica->core, data == MAP_FAILED ? nullptr : data,
 	    (size_t) status.st_size, shell_now_ns(replica));
 }
 
 static void *
 child_collect(void *child)
 {
-	while (waitpid((pid_t) (intptr_t) child, NULL, 0) < 0 && errno == EINTR)
+	while (waitpid((pid_t) (intptr_t) child, nullptr, 0) < 0 && errno == EINTR)
 		continue;
-	return NULL;
+	return nullptr;
 }
 
 /* The child reports through the pipe, because the program may take its exit status.  While the pipe
@@ -133,7 +133,7 @@ snapshot_hangs(struct replica *replica)
 
 	return replica->core.offer.overdue && replica->making.child != 0
 	    && (fstat(replica->making.file, &status) != 0
-	    || llabs(time(NULL) - status.st_mtime) > CHILD_IDLE_S);
+	    || llabs(time(nullptr) - status.st_mtime) > CHILD_IDLE_S);
 }
 
 /* When this process ends, the pipe has no reader, and the kernel signals its writer. */
@@ -181,7 +181,7 @@ snapshot_make(struct replica *replica)
 	offer->in_callback = false;
 	replica->core.lease.busy_ns = 0;
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
-	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
+	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) {},
 	    WEXITED | WNOHANG | WNOWAIT) == 0;
 	offer->forks = is_child || (result > 0 && kill(result, 0) != 0 && errno == ESRCH);
 	if (!offer->forks) {

@@ -65,7 +65,7 @@ unfinished_prepare(struct replica *replica)
 static bool
 is_replayed(const struct unfinished *unfinished, const struct job *job)
 {
-	if (job->data == NULL || kept_position(unfinished) != 0)
+	if (job->data == nullptr || kept_position(unfinished) != 0)
 		return false;
 	return job->position <= unfinished->replay_end
 	    && job->position + REPLAY_COUNT > unfinished->replay_end;
@@ -91,7 +91,7 @@ unfinished_begin(struct replica *replica, const struct job *job)
 	if (is_replayed(&replica->unfinished, job))
 		replay_write(replica, &(struct wire_suspect) { replica->core.origin, job->position,
 		    suspect_sum(&job->entry->head, job->data) });
-	else if (job->data != NULL)
+	else if (job->data != nullptr)
 		__atomic_store_n(&replica->unfinished.job, job, __ATOMIC_RELEASE);
 }
 
@@ -108,7 +108,7 @@ note_outdate(struct replica *replica, const struct job *job)
 		(void) unlinkat(replica->crash_fd, SUSPECT_UNFINISHED_FILE, 0);
 		__atomic_store_n(&unfinished->position, 0, __ATOMIC_RELAXED);
 	} else if (is_replayed(unfinished, job)) {
-		replay_write(replica, &(struct wire_suspect) { 0 });
+		replay_write(replica, &(struct wire_suspect) {});
 	}
 	if (ends_replay)
 		unfinished->replay_end = 0;
@@ -121,7 +121,7 @@ unfinished_end(struct replica *replica, const struct job *job, bool is_applied)
 		note_outdate(replica, job);
 	else if (crash_note_write(replica, SUSPECT_UNFINISHED_FILE, job))
 		__atomic_store_n(&replica->unfinished.position, job->position, __ATOMIC_RELAXED);
-	__atomic_store_n(&replica->unfinished.job, NULL, __ATOMIC_RELEASE);
+	__atomic_store_n(&replica->unfinished.job, nullptr, __ATOMIC_RELEASE);
 }
 
 static uint64_t
@@ -129,7 +129,7 @@ running_position(const struct unfinished *unfinished)
 {
 	const struct job *job = running_job(unfinished);
 
-	return job != NULL ? job->position : 0;
+	return job != nullptr ? job->position : 0;
 }
 
 /* Keeps a note for as long as the job runs.  It gives up the lock while it uses the disk. */
@@ -159,13 +159,13 @@ slow_run(void *argument)
 
 	(void) pthread_mutex_lock(&replica->lock);
 	job = running_job(&replica->unfinished);
-	if (job != NULL)
+	if (job != nullptr)
 		slow_note(replica, job);
 	replica->unfinished.thread_runs = false;
 	(void) pthread_cond_broadcast(&replica->ended);
 	(void) pthread_mutex_unlock(&replica->lock);
 	shell_put(replica);
-	return NULL;
+	return nullptr;
 }
 
 void

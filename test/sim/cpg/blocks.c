@@ -60,7 +60,7 @@ blocks_are_wished(void)
 	static int known = -1;
 
 	if (known < 0)
-		known = getenv("SIM_WITNESS") != NULL && quorum_alone();
+		known = getenv("SIM_WITNESS") != nullptr && quorum_alone();
 	return known != 0;
 }
 
@@ -69,19 +69,21 @@ shelf_of(const struct sim *sim)
 {
 	struct shelf *s = cpg_of(sim)->shelf;
 
-	if (s != NULL)
+	if (s != nullptr)
 		return s;
 	s = util_alloc(sizeof *s + sim->host_count * sizeof s->request[0]);
 	s->prng.state = trace_mix(79, sim->options.seed);
-	s->slow_ns = dice_scaled(&s->prng, 200 * US_NS, (day_of(sim) != NULL ? 10 : 200) * MS_NS);
-	s->mishap_ppm = day_of(sim) != NULL ? 0 : (uint32_t) dice_scaled(&s->prng, 10000, 200000);
+	s->slow_ns = dice_scaled(&s->prng, 200 * US_NS,
+	    (day_of(sim) != nullptr ? 10 : 200) * MS_NS);
+	s->mishap_ppm = day_of(sim) != nullptr
+	    ? 0 : (uint32_t) dice_scaled(&s->prng, 10000, 200000);
 	return cpg_of(sim)->shelf = s;
 }
 
 void
 blocks_done(struct sim *sim)
 {
-	for (uint32_t i = 0; cpg_of(sim)->shelf != NULL && i < FILES_MAX; i++)
+	for (uint32_t i = 0; cpg_of(sim)->shelf != nullptr && i < FILES_MAX; i++)
 		free(cpg_of(sim)->shelf->disk[i].blocks);
 	free(cpg_of(sim)->shelf);
 }
@@ -99,7 +101,7 @@ disk_make(struct disk *disk, const struct witness_head *head)
 	disk->blocks = util_alloc(DISK_BYTES(head->count));
 	witness_head_encode(head, disk->blocks);
 	for (uint32_t i = 1; i < WITNESS_BLOCKS(head->count); i++)
-		witness_entry_encode(head->id, i, &(struct witness_entry) { 0 },
+		witness_entry_encode(head->id, i, &(struct witness_entry) {},
 		    disk->blocks + (size_t) i * WITNESS_DATA_BYTES);
 }
 
@@ -107,7 +109,7 @@ void
 blocks_configure(const struct sim *sim, uint32_t hosts, uint32_t edition, struct kv *store)
 {
 	struct shelf *s = shelf_of(sim);
-	struct witness_head head = { 0 };
+	struct witness_head head = {};
 	uint32_t at = 0;
 	char text[32];
 
@@ -124,7 +126,7 @@ blocks_configure(const struct sim *sim, uint32_t hosts, uint32_t edition, struct
 	(void) snprintf(text, sizeof text, "%016" PRIx64, head.id);
 	(void) kv_set_text(store, "quorum.witness_id", text);
 	/* Without a preferred half, both claim at the same time. */
-	(void) kv_set_u32(store, "quorum.witness_preferred", day_of(sim) == NULL
+	(void) kv_set_u32(store, "quorum.witness_preferred", day_of(sim) == nullptr
 	    && trace_mix(81, sim->options.seed) % 3 != 0 ? UINT32_MAX
 	    : head.node_id[trace_mix(80, sim->options.seed) % head.count]);
 }
@@ -168,7 +170,7 @@ late_land(struct sim *sim, struct shelf *s)
 static void
 late_add(const struct sim *sim, struct shelf *s, const struct write *write)
 {
-	if (write->block == 0 || s->late_count == LATE_MAX || day_of(sim) != NULL)
+	if (write->block == 0 || s->late_count == LATE_MAX || day_of(sim) != nullptr)
 		return;
 	s->late[s->late_count] = *write;
 	s->late[s->late_count++].due_ns = sim->now_ns + dice_scaled(&s->prng, MS_NS, 5 * SEC_NS);
@@ -179,10 +181,10 @@ blocks_end(struct cpg_node *node)
 {
 	struct shelf *s = cpg_of(node->sim)->shelf;
 
-	if (s == NULL || s->request[node->host->index].engine == NULL)
+	if (s == nullptr || s->request[node->host->index].engine == nullptr)
 		return;
 	late_add(node->sim, s, &s->request[node->host->index].write);
-	s->request[node->host->index].engine = NULL;
+	s->request[node->host->index].engine = nullptr;
 }
 
 static void
@@ -197,7 +199,7 @@ delay_ns(const struct cpg_node *node)
 {
 	const struct day *day = day_of(node->sim);
 
-	return day != NULL ? day->node[node->host->index].witness_ms * MS_NS : 0;
+	return day != nullptr ? day->node[node->host->index].witness_ms * MS_NS : 0;
 }
 
 int
@@ -207,24 +209,24 @@ host_blocks(struct cs_host *host, const struct cs_blocks *blocks)
 	struct request *request;
 	struct shelf *s;
 
-	if (blocks == NULL) {
+	if (blocks == nullptr) {
 		if (strcmp(host->engine.name, "votequorum") == 0)
 			blocks_end(node);
 		return 0;
 	}
 	s = shelf_of(node->sim);
 	request = &s->request[node->host->index];
-	cs_assert(request->engine == NULL);
+	cs_assert(request->engine == nullptr);
 	/* W3.  The first write after a read must not come from a node that is still bound. */
-	cs_assert(blocks->data == NULL || request->write.block != 0
+	cs_assert(blocks->data == nullptr || request->write.block != 0
 	    || totem_promised_ns(node->host->totem) <= host_clock(node->sim, node->host));
 	request->engine = host;
 	request->done = blocks->done;
-	if (blocks->path != NULL)
-		request->write.disk = &s->disk[strtoul(blocks->path + 1, NULL, 10)];
+	if (blocks->path != nullptr)
+		request->write.disk = &s->disk[strtoul(blocks->path + 1, nullptr, 10)];
 	request->write.block = blocks->first;
 	late_land(node->sim, s);
-	if (blocks->data != NULL)
+	if (blocks->data != nullptr)
 		memcpy(request->write.data, blocks->data, WITNESS_DATA_BYTES);
 	else
 		memcpy(request->before, request->write.disk->blocks,
@@ -238,7 +240,7 @@ mishap_choose(const struct cpg_node *node, struct shelf *s)
 {
 	const struct day *day = day_of(node->sim);
 
-	if (day != NULL && day->node[node->host->index].witness_cut && delay_ns(node) == 0)
+	if (day != nullptr && day->node[node->host->index].witness_cut && delay_ns(node) == 0)
 		return trace_mix(day->island_last, node->sim->options.seed) % MISHAP_NONE;
 	return node->sim->faults_on && dice_ppm(&s->prng, s->mishap_ppm)
 	    ? (enum mishap) prng_below(&s->prng, MISHAP_NONE) : MISHAP_NONE;
@@ -262,17 +264,17 @@ blocks_turn(struct cpg_node *node)
 {
 	struct sim *sim = node->sim;
 	struct shelf *s = cpg_of(sim)->shelf;
-	struct request *request = s == NULL ? NULL : &s->request[node->host->index];
-	const struct cs_host *engine = s == NULL ? NULL : request->engine;
+	struct request *request = s == nullptr ? nullptr : &s->request[node->host->index];
+	const struct cs_host *engine = s == nullptr ? nullptr : request->engine;
 	enum mishap mishap;
 
-	if (engine == NULL || request->write.due_ns > host_clock(sim, node->host))
+	if (engine == nullptr || request->write.due_ns > host_clock(sim, node->host))
 		return;
 	mishap = mishap_choose(node, s);
 	sim->result.app[CPG_COUNT_MISHAPS] += mishap != MISHAP_NONE;
 	late_land(sim, s);
 	if (mishap == MISHAP_HANGS) {
-		request_delay(node, request, day_of(sim) != NULL ? LOOK_NS
+		request_delay(node, request, day_of(sim) != nullptr ? LOOK_NS
 		    : dice_scaled(&s->prng, LOOK_NS, 5 * SEC_NS));
 		return;
 	}
@@ -282,7 +284,7 @@ blocks_turn(struct cpg_node *node)
 		land(&request->write);
 	if (mishap != MISHAP_NONE)
 		late_add(sim, s, &request->write);
-	request->engine = NULL;
+	request->engine = nullptr;
 	request->done(engine->instance, mishap == MISHAP_FAILS ? -EIO : 0, request->before);
 	engines_report(node->engines);
 }
@@ -295,7 +297,7 @@ blocks_heirs(const struct sim *sim)
 	static uint8_t judged[DISK_BYTES(DAY_NODES_MAX)];
 	const struct disk *disk = &shelf_of(sim)->disk[0];
 
-	if (disk->blocks == NULL)
+	if (disk->blocks == nullptr)
 		return 0;
 	if (memcmp(judged, disk->blocks, DISK_BYTES(disk->head.count)) != 0) {
 		memcpy(judged, disk->blocks, DISK_BYTES(disk->head.count));

@@ -26,7 +26,6 @@
  */
 #ifndef SIM_CPG_CPG_H
 #define SIM_CPG_CPG_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/uio.h>
@@ -460,7 +459,7 @@ enum cpg_count {
 	CPG_COUNT_PATIENCE, CPG_COUNT_PATIENT_SIDES,
 	CPG_COUNT_COUNT
 };
-_Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
+static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
 
 struct trace {
 	struct session *session;

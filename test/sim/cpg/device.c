@@ -14,14 +14,11 @@
 #define SETTLE_NS	(DEVICE_TIMEOUT_MS * MS_NS / 2)
 
 static void
-on_nodes(votequorum_handle_t handle, uint64_t context, votequorum_ring_id_t ring,
-    uint32_t member_count, uint32_t *members)
+on_nodes(votequorum_handle_t handle, uint64_t, votequorum_ring_id_t ring,
+    uint32_t, uint32_t *)
 {
-	void *device = NULL;
+	void *device = nullptr;
 
-	(void) context;
-	(void) member_count;
-	(void) members;
 	(void) votequorum_context_get(handle, &device);
 	((struct device *) device)->ring = ring;
 }

@@ -65,7 +65,7 @@ states_sum(const struct sim *sim)
 	uint64_t sum = 0;
 
 	EACH_HOST(i, day_of(sim)->all) {
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			sum += sim->history.proc[sim->host[i].proc].state
 			    + 8 * sim->history.proc[sim->host[i].proc].period_count;
 	}
@@ -453,7 +453,7 @@ record_take_over(struct sim *sim)
 	struct plan *record = sim->record;
 
 	day_of(sim)->record = record;
-	sim->record = NULL;
+	sim->record = nullptr;
 	record->world.loss = sim->usual.loss;
 	record->world.delay_ns = sim->usual.delay_ns;
 	record->world.jitter_ns = sim->usual.jitter_ns;
@@ -484,14 +484,15 @@ day_init(struct sim *sim)
 		(void) fprintf(stderr, "SIM_QUORUM=progress needs 2 to %u nodes.\n", DAY_NODES_MAX);
 		exit(2);
 	}
-	if (sim->options.plan != NULL && (sim->options.plan->world.setup & SETUP_PROGRESS) == 0) {
+	if (sim->options.plan != nullptr
+	    && (sim->options.plan->world.setup & SETUP_PROGRESS) == 0) {
 		(void) fputs("The scenario lacks the line \"mode SIM_QUORUM=progress\".\n", stderr);
 		exit(2);
 	}
 	cpg_of(sim)->day = day;
 	cpg_of(sim)->ring_bytes = 1u << 20;	/* Such blocks are mapped, and not cleared. */
 	day->all = day->listed = day->listed_before = (1u << sim->node_count) - 1;
-	if (sim->options.plan == NULL)
+	if (sim->options.plan == nullptr)
 		network_choose(sim);
 	sim->learn_peers = sim->timing_default = false;
 	sim->last_words = true;
@@ -499,7 +500,7 @@ day_init(struct sim *sim)
 	sim->links.count = sim->links.count > 2 ? 2 : 1;
 	EACH_HOST(i, day->all)
 		sim->host[i].node_id = sim->node_ids[i] = i + 1;
-	if (sim->record != NULL)
+	if (sim->record != nullptr)
 		record_take_over(sim);
 	day_files_init(sim);
 	day->progress = progress_new(day);
@@ -565,7 +566,7 @@ day_finish(struct sim *sim)
 void
 day_done(struct sim *sim)
 {
-	if (day_of(sim) != NULL) {
+	if (day_of(sim) != nullptr) {
 		free(day_of(sim)->progress);
 		free(day_of(sim)->forecast);
 	}

@@ -24,7 +24,7 @@ step_start(struct sim *sim, uint32_t host, uint32_t storage)
 	static void (*const lives[])(struct client *client) = { [DAY_LISTENER] = listener_life,
 	    [DAY_ASKER] = asker_life, [DAY_DEVICE] = qdevice_life, [DAY_ADMIN] = admin_life };
 
-	if (sim->host[host].totem != NULL || sim->host[host].off)
+	if (sim->host[host].totem != nullptr || sim->host[host].off)
 		return;
 	sim->timing = day_of(sim)->file[cpg_node_of(sim, host)->file_on_disk].timing;
 	act_do(sim, (struct act) { .kind = ACT_START, .host = host, .value = storage });
@@ -44,7 +44,7 @@ step_end(struct sim *sim, uint32_t host, uint32_t how)
 	    [DAY_SHUTDOWN] = FAULT_LEAVE, [DAY_POWER_OFF] = FAULT_CRASH_HOST };
 	struct day_node *node = &day_of(sim)->node[host];
 
-	if (sim->host[host].totem == NULL)
+	if (sim->host[host].totem == nullptr)
 		return;
 	if (sim->host[host].paused)
 		how = DAY_POWER_OFF;
@@ -174,14 +174,14 @@ order_take(struct sim *sim, const struct act *act)
 		node->wants_reload = true;
 		programs_wake(sim, act->host);
 	} else if (act->kind == ACT_DAY_PATIENCE) {
-		node->wants_patience = sim->host[act->host].totem != NULL;
+		node->wants_patience = sim->host[act->host].totem != nullptr;
 		node->patience_s = (uint32_t) act->value;
 		programs_wake(sim, act->host);
 	} else if (act->kind == ACT_DAY_VOTES) {
 		node->votes = (uint32_t) act->value;
 		progress_sides_find(day->progress, day);
 	} else if (act->kind == ACT_DAY_FORCE) {
-		node->wants_force = sim->host[act->host].totem != NULL;
+		node->wants_force = sim->host[act->host].totem != nullptr;
 		programs_wake(sim, act->host);
 	} else if (act->kind == ACT_DAY_LIST_DONE) {
 		day->listed_before = day->listed;
@@ -217,7 +217,7 @@ act_record(struct sim *sim, struct act act)
 {
 	struct day *day = day_of(sim);
 
-	if (day->record == NULL)
+	if (day->record == nullptr)
 		return;
 	act.at_ns = sim->now_ns;
 	if (day->record->count > 0 && is_last_implied(day->record, day->act_before_ns, &act))

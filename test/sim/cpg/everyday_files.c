@@ -60,7 +60,7 @@ timing_read(const struct sim *sim, struct day_file *file)
 	size_t len;
 	FILE *out = open_memstream(&text, &len);
 
-	cs_assert(out != NULL && config_reports_init(&reports) == 0);
+	cs_assert(out != nullptr && config_reports_init(&reports) == 0);
 	(void) fputs("totem {\nversion: 2\ncluster_name: simulated\n", out);
 	if (file->token_ms != 0)
 		(void) fprintf(out, "token: %" PRIu32 "\n", file->token_ms);
@@ -204,10 +204,10 @@ settings_take(struct sim *sim, const struct plan *plan)
 void
 day_files_init(struct sim *sim)
 {
-	struct plan unkept = { 0 };
-	struct plan *chosen = day_of(sim)->record != NULL ? day_of(sim)->record : &unkept;
+	struct plan unkept = {};
+	struct plan *chosen = day_of(sim)->record != nullptr ? day_of(sim)->record : &unkept;
 
-	if (sim->options.plan != NULL) {
+	if (sim->options.plan != nullptr) {
 		settings_take(sim, sim->options.plan);
 		return;
 	}

@@ -47,7 +47,7 @@ is_separated(const struct cpg_node *a, const struct cpg_node *b, enum excuse exc
 void
 excuse_log_check(const struct cpg_node *node, const char *line)
 {
-	if (strstr(line, "By command of an administrator") == NULL)
+	if (strstr(line, "By command of an administrator") == nullptr)
 		return;
 	CHECKED("C15 a command forces quorum only where there was none");
 	if (node->ring.seq > cpg_of(node->sim)->forced_seq)

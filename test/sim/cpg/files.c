@@ -35,7 +35,7 @@ some_nodes(struct sim *sim)
 static uint32_t
 nodes_listed(const struct sim *sim, uint32_t number)
 {
-	return day_of(sim) != NULL ? day_of(sim)->file[number].listed
+	return day_of(sim) != nullptr ? day_of(sim)->file[number].listed
 	    : cpg_of(sim)->files.file[number].nodes;
 }
 
@@ -45,7 +45,7 @@ common_write(const struct cpg_node *node, uint32_t number, char text[FILES_TEXT_
 	const struct sim *sim = node->sim;
 	const struct files *files = &cpg_of(sim)->files;
 	const struct day *day = day_of(sim);
-	const uint32_t version = day != NULL ? day->file[number].version
+	const uint32_t version = day != nullptr ? day->file[number].version
 	    : files->has_versions ? number + 1 : 0;
 	const uint32_t nodes = nodes_listed(sim, number);
 	struct cs_value id;
@@ -56,7 +56,7 @@ common_write(const struct cpg_node *node, uint32_t number, char text[FILES_TEXT_
 			len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
 			    "nodelist.node:%" PRIu32 ".port 1\n", sim->host[i].node_id);
 	/* All files of an everyday history have the same witness. */
-	if (day != NULL && kv_get(node->store, "quorum.witness_id", &id) == 0)
+	if (day != nullptr && kv_get(node->store, "quorum.witness_id", &id) == 0)
 		len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
 		    "quorum.witness_id %s\n", (const char *) id.data);
 	(void) snprintf(text + len, FILES_TEXT_BYTES - len, "totem.cluster_name %" PRIu32
@@ -88,7 +88,7 @@ files_take(struct cpg_node *node, uint32_t number)
 	    (uint32_t) (timing.heartbeat_ns / MS_NS));
 	keys_remove(node->store, "nodelist.");
 	keys_remove(node->store, "quorum.");
-	if (day_of(sim) != NULL) {
+	if (day_of(sim) != nullptr) {
 		day_file_take(node);
 		common_write(node, number, node->common);
 		return;
@@ -98,7 +98,7 @@ files_take(struct cpg_node *node, uint32_t number)
 		return;
 	common_write(node, number, node->common);
 	node->config->config_version = files->has_versions ? number + 1 : 0;
-	host->list = (struct nodebits) { 0 };
+	host->list = (struct nodebits) {};
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		if (files->file[number].nodes >> i & 1)
 			nodebits_add(&host->list, i);
@@ -159,7 +159,7 @@ __wrap_host_node_info(const struct cs_host *host, size_t index, struct cs_node_i
 {
 	const struct cpg_node *node = cpg_now_acting;
 	const struct sim *sim = node->sim;
-	const bool has_files = cpg_of(sim)->files.change || day_of(sim) != NULL;
+	const bool has_files = cpg_of(sim)->files.change || day_of(sim) != nullptr;
 
 	if (!has_files || strcmp(host->engine.name, "cfg") != 0)
 		return __real_host_node_info(host, index, ret_info);
@@ -187,7 +187,7 @@ files_choose(struct sim *sim, struct files *files)
 	files->has_versions = dice_ppm(&sim->chance, 500000);
 	files->loses_disks = dice_ppm(&sim->chance, 500000);
 	files->file[0].nodes = some_nodes(sim) | some_nodes(sim) | 1;
-	if (record == NULL)
+	if (record == nullptr)
 		return;
 	record->world.files = 1;
 	record->world.config_version = files->has_versions;
@@ -215,7 +215,7 @@ files_init(struct sim *sim)
 	files->change = quorum_has_files(sim);
 	if (!files->change)
 		return;
-	if (sim->options.plan != NULL)
+	if (sim->options.plan != nullptr)
 		files_of_plan(sim->options.plan, files);
 	else
 		files_choose(sim, files);
@@ -263,7 +263,7 @@ files_act(struct sim *sim, const struct act *act)
 	} else if (act->kind == ACT_RETIRE) {
 		sim->host[act->host].off = true;
 		cpg_node_of(sim, act->host)->disk.len = 0;
-	} else if (sim->host[act->host].totem == NULL) {
+	} else if (sim->host[act->host].totem == nullptr) {
 		record_note(sim, "%u loses its disk", sim->host[act->host].node_id);
 		cpg_counted(sim, CPG_COUNT_DISKS_LOST);
 		cpg_node_of(sim, act->host)->disk.len = 0;

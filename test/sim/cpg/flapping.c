@@ -30,7 +30,7 @@ left_out_find(struct sim *sim, uint32_t keeper)
 	const struct proc *p;
 	uint32_t left_out = 0;
 
-	if (sim->host[keeper].totem == NULL) {
+	if (sim->host[keeper].totem == nullptr) {
 		*at = 0;
 		return 0;
 	}
@@ -59,7 +59,7 @@ flapping_look(struct sim *sim, uint32_t keeper, uint32_t reach)
 		struct day_flaps *f = &node->flaps[k];
 		const bool is_outside = (node->seen.members >> k & 1) == 0;
 
-		if (sim->host[keeper].totem == NULL || sim->host[k].totem == NULL)
+		if (sim->host[keeper].totem == nullptr || sim->host[k].totem == nullptr)
 			*f = (struct day_flaps) { .count = 0 };
 		record_look(sim, f, (reach >> k & 1) != 0,
 		    /* is_left_out= */ (left_out >> k & 1) != 0 || (is_outside && f->count > 0));

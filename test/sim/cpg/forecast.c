@@ -203,7 +203,7 @@ forecast_look(struct sim *sim)
 		return;
 	faults_look(sim);
 	EACH_HOST(i, day->all) {
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			answer_check(sim, i);
 		else
 			day->forecast->true_ns[i] = sim->now_ns;

@@ -46,15 +46,12 @@ guard_fail(const struct guard *guard, const char *what)
 /* --- quorum ---------------------------------------------------------------------------------- */
 
 static void
-on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring,
-    uint32_t member_count, const uint32_t *members)
+on_quorum(quorum_handle_t handle, uint32_t, struct quorum_ring_id ring,
+    uint32_t, const uint32_t *)
 {
-	const void *context = NULL;
+	const void *context = nullptr;
 	struct guard *guard;
 
-	(void) quorate;
-	(void) member_count;
-	(void) members;
 	(void) quorum_context_get(handle, &context);
 	guard = (struct guard *) (uintptr_t) context;
 	if (guard->quorum_seq != ring.seq)
@@ -75,39 +72,32 @@ quorum_read(const struct guard *guard)
 static struct guard *
 guard_of(cpg_handle_t handle)
 {
-	void *guard = NULL;
+	void *guard = nullptr;
 
 	(void) cpg_context_get(handle, &guard);
 	return guard;
 }
 
 static void
-on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t member_count,
-    const uint32_t *members)
+on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t,
+    const uint32_t *)
 {
 	struct guard *guard = guard_of(handle);
 	char greeting[] = "ring";
 	struct iovec iov = { .iov_base = greeting, .iov_len = sizeof greeting };
 
-	(void) member_count;
-	(void) members;
 	guard->group_seq = ring.seq;
 	(void) cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1);
 }
 
 /* A message of the last ring that the group has reported. */
 static void
-on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
-    void *data, size_t len)
+on_message(cpg_handle_t handle, const struct cpg_name *, uint32_t, uint32_t,
+    void *, size_t)
 {
 	const struct guard *guard = guard_of(handle);
 	uint64_t number = link_tag()->number;
 
-	(void) group;
-	(void) node;
-	(void) pid;
-	(void) data;
-	(void) len;
 	if (!quorum_read(guard))
 		return;
 	cpg_counted(guard->client->sim, CPG_COUNT_ORDERED);
@@ -119,18 +109,13 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 
 /* The members of other rings come with the configuration change of the group. */
 static void
-on_view(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t member_count, const struct cpg_address *left, size_t left_count,
+on_view(cpg_handle_t handle, const struct cpg_name *, const struct cpg_address *,
+    size_t, const struct cpg_address *, size_t,
     const struct cpg_address *joined, size_t joined_count)
 {
 	const struct guard *guard = guard_of(handle);
 	struct tag tag = *link_tag();
 
-	(void) group;
-	(void) members;
-	(void) member_count;
-	(void) left;
-	(void) left_count;
 	if (joined_count == 0 || joined[0].reason != CPG_REASON_NODEUP || !quorum_read(guard))
 		return;
 	cpg_counted(guard->client->sim, CPG_COUNT_MERGES);
@@ -257,7 +242,7 @@ file_reload(const struct guard *guard)
 	if (node->file_on_disk == node->file_used
 	    || (!cpg_of(sim)->files.have_ended && prng_below(&sim->prng, VOTES_PERIOD) != 0)
 	    || (!cpg_of(sim)->files.has_versions && file_lacks_running(sim, node->file_on_disk))
-	    || corosync_cfg_initialize(&handle, NULL) != CS_OK)
+	    || corosync_cfg_initialize(&handle, nullptr) != CS_OK)
 		return;
 	(void) corosync_cfg_reload_config(handle);
 	(void) corosync_cfg_finalize(handle);

@@ -31,14 +31,12 @@ service_soon(struct service *service)
 }
 
 static int32_t
-timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t span_ns, void *data,
+timer_add(qb_loop_t *, enum qb_loop_priority, uint64_t span_ns, void *data,
     qb_loop_timer_dispatch_fn fire, qb_loop_timer_handle *ret_handle)
 {
 	struct cpg_node *node = cpg_now_acting;
 	struct loop_timer *timer = util_alloc(sizeof *timer);
 
-	(void) loop;
-	(void) priority;
 	*timer = (struct loop_timer) { .next = node->timers, .number = ++node->timer_last,
 	    .due_ns = node->sim->now_ns + span_ns, .data = data, .fire = fire };
 	node->timers = timer;
@@ -52,18 +50,17 @@ timer_find(struct cpg_node *node, uint64_t number)
 {
 	struct loop_timer **link = &node->timers;
 
-	while (*link != NULL && (*link)->number != number)
+	while (*link != nullptr && (*link)->number != number)
 		link = &(*link)->next;
 	return link;
 }
 
 static int32_t
-timer_del(qb_loop_t *loop, qb_loop_timer_handle handle)
+timer_del(qb_loop_t *, qb_loop_timer_handle handle)
 {
 	struct loop_timer **link = timer_find(cpg_now_acting, handle), *timer = *link;
 
-	(void) loop;
-	if (timer == NULL)
+	if (timer == nullptr)
 		return -ENOENT;
 	*link = timer->next;
 	free(timer);
@@ -75,7 +72,7 @@ timer_fire(struct cpg_node *node, uint64_t number)
 {
 	struct loop_timer **link = timer_find(node, number), *timer = *link;
 
-	if (timer == NULL)
+	if (timer == nullptr)
 		return;
 	*link = timer->next;
 	service_of(timer->data)->check_ns = timer->due_ns;
@@ -86,7 +83,7 @@ timer_fire(struct cpg_node *node, uint64_t number)
 uint64_t
 service_timer_ns(const struct service *service)
 {
-	for (const struct loop_timer *timer = service->node->timers; timer != NULL;
+	for (const struct loop_timer *timer = service->node->timers; timer != nullptr;
 	    timer = timer->next)
 		if (timer->data == &service->ipc)
 			return timer->due_ns;
@@ -103,9 +100,8 @@ ipc_work(struct ipc_server *server)
 }
 
 bool
-ipc_tick_wanted(struct ipc_server *server)
+ipc_tick_wanted(struct ipc_server *)
 {
-	(void) server;
 	return false;
 }
 
@@ -116,7 +112,7 @@ ipc_conn_socket_close(struct ipc_conn *conn)
 
 	wire->heard = false;
 	wire->hung_up = true;
-	if (wire->client != NULL)
+	if (wire->client != nullptr)
 		link_wake(wire->client);
 }
 
@@ -124,7 +120,7 @@ void
 ipc_conn_release(struct ipc_conn *conn)
 {
 	wire_settle(wire_of(conn));
-	conn->server = NULL;
+	conn->server = nullptr;
 	wire_put(wire_of(conn));
 }
 
@@ -193,7 +189,7 @@ conn_socket(struct ipc_conn *conn)
 	struct wire *wire = wire_of(conn);
 
 	server->stats.wakes++;
-	if (conn->state == IPC_CONN_HELLO && wire->client != NULL) {
+	if (conn->state == IPC_CONN_HELLO && wire->client != nullptr) {
 		conn_hello(conn);
 	} else if (wire->bell) {
 		wire->bell = false;
@@ -210,7 +206,8 @@ service_sockets(struct service *service)
 {
 	struct ipc_conn *next;
 
-	for (struct ipc_conn *conn = TAILQ_FIRST(&service->ipc.conns); conn != NULL; conn = next) {
+	for (struct ipc_conn *conn = TAILQ_FIRST(&service->ipc.conns); conn != nullptr;
+	    conn = next) {
 		const struct wire *wire = wire_of(conn);
 
 		next = TAILQ_NEXT(conn, link);
@@ -236,7 +233,7 @@ ipc_happening(struct cpg_node *node, uint64_t timer)
 		timer_fire(node, timer);
 		return;
 	}
-	for (struct service *service = node->services; service != NULL; service = service->next)
+	for (struct service *service = node->services; service != nullptr; service = service->next)
 		if (service->due)
 			service_turn(service);
 }
@@ -245,9 +242,8 @@ ipc_happening(struct cpg_node *node, uint64_t timer)
 
 /* The simulated rings are not shared memory, so there is nothing to give back. */
 void
-ipc_server_trim(struct ipc_server *server)
+ipc_server_trim(struct ipc_server *)
 {
-	(void) server;
 }
 
 /* Stands in front of the engine's own handler and observes what the engine is told. */
@@ -292,8 +288,8 @@ ipc_server_free(struct ipc_server *server)
 	struct service **link, *service;
 	struct ipc_conn *conn;
 
-	if (server == NULL)
-		return NULL;
+	if (server == nullptr)
+		return nullptr;
 	TAILQ_FOREACH(conn, &server->conns, link)
 		wire_of(conn)->orphan = true;
 	ipc_server_end(server);
@@ -304,5 +300,5 @@ ipc_server_free(struct ipc_server *server)
 	free(server->shared->record);
 	free(server->shared);
 	free(service);
-	return NULL;
+	return nullptr;
 }

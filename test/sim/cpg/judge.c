@@ -31,7 +31,7 @@ void
 judge_event(struct sim *sim, const struct cpg_event *event)
 {
 	for (size_t i = 0; i < CHECKER_COUNT; i++)
-		if (checkers[i]->event != NULL && judge_wanted(sim, checkers[i]))
+		if (checkers[i]->event != nullptr && judge_wanted(sim, checkers[i]))
 			checkers[i]->event(sim, event);
 }
 
@@ -39,7 +39,7 @@ void
 judge_final(struct sim *sim)
 {
 	for (size_t i = 0; i < CHECKER_COUNT; i++)
-		if (checkers[i]->final != NULL && judge_wanted(sim, checkers[i]))
+		if (checkers[i]->final != nullptr && judge_wanted(sim, checkers[i]))
 			checkers[i]->final(sim);
 }
 

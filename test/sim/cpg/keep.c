@@ -45,13 +45,12 @@ host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 }
 
 ssize_t
-host_kept_before(struct cs_host *host, const char *name, void *data, size_t size)
+host_kept_before(struct cs_host *, const char *name, void *data, size_t size)
 {
 	const struct node_disk *disk = &cpg_now_acting->disk;
 	const bool heirs = strcmp(name, HEIRS_NAME) == 0;
 	const size_t len = heirs ? disk->heirs_len : disk->len;
 
-	(void) host;
 	if (disk->len == 0 || len == 0)
 		return -ENOENT;
 	memcpy(data, heirs ? disk->heirs : disk->data, len < size ? len : size);
@@ -74,7 +73,7 @@ keep_turn(struct cpg_node *node)
 	if (disk->due_ns == 0 || disk->due_ns > host_clock(node->sim, node->host))
 		return;
 	written(disk);
-	if (disk->engine != NULL)
+	if (disk->engine != nullptr)
 		disk->engine->engine.kept(disk->engine->instance,
 		    disk->writes_heirs ? HEIRS_NAME : "votequorum", 0);
 	engines_report(node->engines);
@@ -88,12 +87,12 @@ keep_end(struct cpg_node *node)
 	if (disk->due_ns != 0 && trace_mix(disk->due_ns, 1) % 2 == 0)
 		written(disk);
 	disk->due_ns = 0;
-	disk->engine = NULL;
+	disk->engine = nullptr;
 }
 
 void
 host_keep_forget(const struct cs_host *host)
 {
 	if (cpg_now_acting->disk.engine == host)
-		cpg_now_acting->disk.engine = NULL;
+		cpg_now_acting->disk.engine = nullptr;
 }

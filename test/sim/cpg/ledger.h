@@ -7,7 +7,6 @@
  */
 #ifndef SIM_CPG_LEDGER_H
 #define SIM_CPG_LEDGER_H
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -154,7 +154,7 @@ lie_left_again(struct sim *sim, const struct cpg_event *event)
 	    && event->left[0].reason == CPG_REASON_PROCDOWN) {
 		s = trace_seen_joining(&cpg->trace, event->session, event->left[0].node,
 		    event->left[0].pid);
-		if (s != NULL && !s->leave_called && lie_left_before(&cpg->trace, s)) {
+		if (s != nullptr && !s->leave_called && lie_left_before(&cpg->trace, s)) {
 			cpg->mutation->list[0] = event->left[0];
 			cpg->mutation->list[0].reason = CPG_REASON_LEAVE;
 			lie.left = cpg->mutation->list;
@@ -494,7 +494,7 @@ lie_replica(struct sim *sim)
 		if (ledger->replica[i].alive && ledger->replica[i].members > 0
 		    && ledger->replica[i].entry_count > 0)
 			return &ledger->replica[i];
-	return NULL;
+	return nullptr;
 }
 
 static void
@@ -503,7 +503,7 @@ lie_money_lost(struct sim *sim)
 	struct ledger_replica *replica = lie_replica(sim);
 	struct ledger_entry *entry;
 
-	if (replica == NULL)
+	if (replica == nullptr)
 		return;
 	entry = &replica->entry[--replica->entry_count];
 	replica->balance[entry->account] -= entry->cents;
@@ -514,55 +514,60 @@ lie_money_made(struct sim *sim)
 {
 	struct ledger_replica *replica = lie_replica(sim);
 
-	if (replica != NULL)
+	if (replica != nullptr)
 		replica->balance[replica->entry[0].account] += 1;
 }
 
 const struct cpg_mutant cpg_mutants[] = {
-	{ { "swap", C1_ORDER, "two deliveries change places" }, lie_swap, NULL },
-	{ { "lose", C1_ORDER, "a member misses a message of its view" }, lie_lose, NULL },
-	{ { "member", C2_VIEWS, "a change leaves a member out" }, lie_member, NULL },
-	{ { "twice-changed", C2_VIEWS, "one change is reported twice" }, lie_twice_changed, NULL },
-	{ { "no-join", C3_JOIN_POINT, "a member misses its own join" }, lie_no_join, NULL },
+	{ { "swap", C1_ORDER, "two deliveries change places" }, lie_swap, nullptr },
+	{ { "lose", C1_ORDER, "a member misses a message of its view" }, lie_lose, nullptr },
+	{ { "member", C2_VIEWS, "a change leaves a member out" }, lie_member, nullptr },
+	{ { "twice-changed", C2_VIEWS, "one change is reported twice" }, lie_twice_changed,
+	    nullptr },
+	{ { "no-join", C3_JOIN_POINT, "a member misses its own join" }, lie_no_join, nullptr },
 	{ { "late-join", C3_JOIN_POINT, "the first message after joining is lost" }, lie_late_join,
-	    NULL },
+	    nullptr },
 	{ { "reason", C4_LEAVE_POINT, "a node's failure is reported as a process's" }, lie_reason,
-	    NULL },
+	    nullptr },
 	{ { "left-again", C4_LEAVE_POINT, "a process's death is reported as a leave" },
-	    lie_left_again, NULL },
+	    lie_left_again, nullptr },
 	{ { "after-leave", C4_LEAVE_POINT, "a process gets a message after its leave" },
-	    lie_after_leave, NULL },
-	{ { "stranger", C5_MEMBERS_ONLY, "a message comes from no member" }, lie_stranger, NULL },
-	{ { "ghost", C6_NO_GHOSTS, "a process that left stays in a view" }, NULL, lie_ghost },
+	    lie_after_leave, nullptr },
+	{ { "stranger", C5_MEMBERS_ONLY, "a message comes from no member" }, lie_stranger,
+	    nullptr },
+	{ { "ghost", C6_NO_GHOSTS, "a process that left stays in a view" }, nullptr, lie_ghost },
 	{ { "listed", C6_NO_GHOSTS, "a daemon leaves a member out of its list" }, lie_listed,
-	    NULL },
-	{ { "own-lost", C7_SELF_DELIVERY, "a sender misses its own message" }, lie_own_lost, NULL },
-	{ { "refused", C7_SELF_DELIVERY, "a refused message is delivered" }, lie_refused, NULL },
-	{ { "again", C8_WHOLE, "a message comes twice" }, lie_again, NULL },
-	{ { "torn", C8_WHOLE, "half of a large message is delivered" }, lie_torn, NULL },
-	{ { "early", C9_BARRIER, "a message comes before the barrier" }, lie_early, NULL },
+	    nullptr },
+	{ { "own-lost", C7_SELF_DELIVERY, "a sender misses its own message" }, lie_own_lost,
+	    nullptr },
+	{ { "refused", C7_SELF_DELIVERY, "a refused message is delivered" }, lie_refused, nullptr },
+	{ { "again", C8_WHOLE, "a message comes twice" }, lie_again, nullptr },
+	{ { "torn", C8_WHOLE, "half of a large message is delivered" }, lie_torn, nullptr },
+	{ { "early", C9_BARRIER, "a message comes before the barrier" }, lie_early, nullptr },
 	{ { "overtake", C9_BARRIER, "two messages of one sender are swapped" }, lie_overtake,
-	    NULL },
-	{ { "not-away", C10_PAUSED, "a node's failure is not reported" }, lie_not_away, NULL },
-	{ { "twice-joined", C11_REJOIN, "a member joins once more" }, lie_twice_joined, NULL },
-	{ { "join-lost", C11_REJOIN, "a successful join is not reported" }, NULL, lie_join_lost },
-	{ { "wrong-cut", C12_FLOW, "a process that reads is cut off" }, lie_wrong_cut, NULL },
-	{ { "no-grace", C12_FLOW, "a process is cut off at once" }, lie_no_grace, NULL },
+	    nullptr },
+	{ { "not-away", C10_PAUSED, "a node's failure is not reported" }, lie_not_away, nullptr },
+	{ { "twice-joined", C11_REJOIN, "a member joins once more" }, lie_twice_joined, nullptr },
+	{ { "join-lost", C11_REJOIN, "a successful join is not reported" }, nullptr,
+	    lie_join_lost },
+	{ { "wrong-cut", C12_FLOW, "a process that reads is cut off" }, lie_wrong_cut, nullptr },
+	{ { "no-grace", C12_FLOW, "a process is cut off at once" }, lie_no_grace, nullptr },
 	{ { "had-room", C12_FLOW, "a process is cut off to make room, and there was some" },
-	    lie_had_room, NULL },
+	    lie_had_room, nullptr },
 	{ { "spared", C12_FLOW, "a process that reads is cut off before one that does not" },
-	    lie_spared, NULL },
-	{ { "too-much", C12_FLOW, "more bytes wait than are allowed" }, lie_too_much, NULL },
+	    lie_spared, nullptr },
+	{ { "too-much", C12_FLOW, "more bytes wait than are allowed" }, lie_too_much, nullptr },
 	{ { "uncounted", C12_FLOW, "some of the waiting bytes are not counted" }, lie_uncounted,
-	    NULL },
+	    nullptr },
 	{ { "never-cut", C12_FLOW, "a process that reads nothing is not cut off" }, lie_never_cut,
-	    NULL },
-	{ { "not-let-go", C12_FLOW, "the ring stays slow" }, lie_not_let_go, NULL },
-	{ { "neighbour", C12_FLOW, "a process that is not slow is cut off" }, lie_neighbour, NULL },
-	{ { "unsafe", C14_SAFE, "a member misses a SAFE message" }, lie_unsafe, NULL },
-	{ { "hole", C18_PREFIX, "a message of a sender is passed over" }, lie_lose, NULL },
-	{ { "money-lost", C13_SAVINGS, "a transaction is missing" }, NULL, lie_money_lost },
-	{ { "money-made", C13_SAVINGS, "a balance is too high" }, NULL, lie_money_made },
+	    nullptr },
+	{ { "not-let-go", C12_FLOW, "the ring stays slow" }, lie_not_let_go, nullptr },
+	{ { "neighbour", C12_FLOW, "a process that is not slow is cut off" }, lie_neighbour,
+	    nullptr },
+	{ { "unsafe", C14_SAFE, "a member misses a SAFE message" }, lie_unsafe, nullptr },
+	{ { "hole", C18_PREFIX, "a message of a sender is passed over" }, lie_lose, nullptr },
+	{ { "money-lost", C13_SAVINGS, "a transaction is missing" }, nullptr, lie_money_lost },
+	{ { "money-made", C13_SAVINGS, "a balance is too high" }, nullptr, lie_money_made },
 };
 const size_t cpg_mutant_count = sizeof cpg_mutants / sizeof *cpg_mutants;
 
@@ -589,7 +594,7 @@ trace_event(struct sim *sim, const struct cpg_event *event)
 {
 	const struct cpg_mutant *mutant = cpg_of(sim)->mutant;
 
-	if (mutant != NULL && mutant->event != NULL)
+	if (mutant != nullptr && mutant->event != nullptr)
 		mutant->event(sim, event);
 	else
 		trace_plain(sim, event);

@@ -64,24 +64,24 @@ link_resume(struct client *client)
 {
 	struct client *before = link_now;
 
-	cs_assert(before == NULL && !client->ended);
+	cs_assert(before == nullptr && !client->ended);
 	client->ticket++;
 	client->wake_due = false;
 	link_now = client;
 	(void) swapcontext(&link_loop, &client->context);
-	link_now = NULL;
+	link_now = nullptr;
 }
 
 void
 link_start(struct client *client)
 {
-	if (client->stack == NULL)
+	if (client->stack == nullptr)
 		client->stack = malloc(STACK_BYTES);	/* Most of it is never touched. */
-	cs_assert(client->stack != NULL);
+	cs_assert(client->stack != nullptr);
 	(void) getcontext(&client->context);
 	client->context.uc_stack.ss_sp = client->stack;
 	client->context.uc_stack.ss_size = STACK_BYTES;
-	client->context.uc_link = NULL;
+	client->context.uc_link = nullptr;
 	makecontext(&client->context, link_main, 0);
 	client->ended = false;
 	link_wake(client);
@@ -149,7 +149,7 @@ void
 link_kill(struct client *client)
 {
 	client->killed = true;
-	for (struct client_link *link = client->links; link != NULL; link = link->next)
+	for (struct client_link *link = client->links; link != nullptr; link = link->next)
 		wire_hang_up(link->wire);
 	if (client != link_now)
 		link_wake(client);
@@ -167,7 +167,7 @@ link_end(struct client *client)
 bool
 link_lost(struct client *client)
 {
-	for (const struct client_link *link = client->links; link != NULL; link = link->next)
+	for (const struct client_link *link = client->links; link != nullptr; link = link->next)
 		if (link->wire->hung_up)
 			return true;
 	return false;
@@ -176,7 +176,7 @@ link_lost(struct client *client)
 bool
 link_cut(struct client *client)
 {
-	for (const struct client_link *link = client->links; link != NULL; link = link->next)
+	for (const struct client_link *link = client->links; link != nullptr; link = link->next)
 		if (link->wire->hung_up && !link->wire->orphan)
 			return true;
 	return false;
@@ -191,10 +191,9 @@ link_stuck(struct client *client)
 /* The library sleeps for a moment when there is no room.  Here the process waits in virtual
  * time. */
 int
-nanosleep(const struct timespec *request, struct timespec *remain)
+nanosleep(const struct timespec *request, struct timespec *)
 {
-	(void) remain;
-	cs_assert(link_now != NULL);
+	cs_assert(link_now != nullptr);
 	if (!link_now->killed)
 		link_wait(link_now, (uint64_t) request->tv_sec * SEC_NS +
 		    (uint64_t) request->tv_nsec);
@@ -256,22 +255,20 @@ client_free(void *memory)
 }
 
 bool
-client_enter(const void *object)
+client_enter(const void *)
 {
-	(void) object;
 	return true;
 }
 
 void
-client_leave(const void *object)
+client_leave(const void *)
 {
-	(void) object;
 }
 
 const void *
 client_leave_last(void)
 {
-	return NULL;
+	return nullptr;
 }
 
 /* --- lib/client/client.h --------------------------------------------------------------------- */
@@ -291,18 +288,17 @@ link_dead(const struct client_link *link)
 
 /* All rings have the size that this run has drawn, whatever the library asks for. */
 cs_error_t
-client_open(const char *service, bool data_rings, struct client **ret_client)
+client_open(const char *service, bool, struct client **ret_client)
 {
 	struct client *process = link_now;
 	struct client_link *link;
 	struct wire *wire;
 	int welcome;
 
-	(void) data_rings;
 	if (process->killed)
 		return CS_ERR_LIBRARY;
 	wire = wire_new(cpg_node_of(process->sim, process->host), service, process);
-	if (wire == NULL)
+	if (wire == nullptr)
 		return CS_ERR_LIBRARY;
 	while (wire->welcome == 1 && !wire->hung_up && !process->killed)
 		link_wait(process, NEVER);
@@ -326,15 +322,15 @@ client_close(struct client *client)
 {
 	struct client_link *link = link_of(client), **at;
 
-	if (link == NULL)
-		return NULL;
+	if (link == nullptr)
+		return nullptr;
 	for (at = &link->process->links; *at != link; at = &(*at)->next)
 		;
 	*at = link->next;
 	wire_close(link->wire);
 	free(link->bounce);
 	free(link);
-	return NULL;
+	return nullptr;
 }
 
 void
@@ -352,17 +348,15 @@ client_interrupt(struct client *client)
 }
 
 cs_error_t
-client_fd(struct client *client, int *ret_fd)
+client_fd(struct client *, int *ret_fd)
 {
-	(void) client;
 	*ret_fd = -1;
 	return CS_ERR_NOT_SUPPORTED;	/* processes wait in virtual time */
 }
 
 bool
-client_fd_is_ready(struct client *client)
+client_fd_is_ready(struct client *)
 {
-	(void) client;
 	return false;
 }
 
@@ -428,7 +422,7 @@ client_call(struct client *client, uint32_t function, const struct iovec *iov, s
 		return CS_ERR_TOO_BIG;
 	if (page->reply_len > 0)
 		memcpy(reply, link->wire->memory + IPC_PAGE_BYTES, page->reply_len);
-	if (ret_len != NULL)
+	if (ret_len != nullptr)
 		*ret_len = page->reply_len;
 	return CS_OK;
 }
@@ -499,16 +493,14 @@ client_read_ahead(void)
 }
 
 bool
-client_is_behind(struct client *client)
+client_is_behind(struct client *)
 {
-	(void) client;
 	return false;
 }
 
 void
-client_refused(struct client *client)
+client_refused(struct client *)
 {
-	(void) client;
 }
 
 void
@@ -525,7 +517,7 @@ client_done(struct client *client)
 	struct ipc_ring_shared *shared = ring->shared;
 
 	free(link->bounce);
-	link->bounce = NULL;
+	link->bounce = nullptr;
 	link->lent = false;
 	watch_read(link->wire, ring->at - shared->tail);
 	ipc_ring_release(ring);

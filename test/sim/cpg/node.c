@@ -47,90 +47,70 @@ shell_now_ns(void)
 }
 
 /* Only clients of cfg need these functions, and there are none here. */
-static _Noreturn void
+[[noreturn]] static void
 node_unasked(void)
 {
 	abort();
 }
 
 bool
-links_ignores(const struct links *links, uint32_t node_id)
+links_ignores(const struct links *, uint32_t)
 {
-	(void) links;
-	(void) node_id;
 	node_unasked();
 }
 
 void
-links_ignore(struct links *links, const uint32_t *node_ids, size_t count)
+links_ignore(struct links *, const uint32_t *, size_t)
 {
-	(void) links;
-	(void) node_ids;
-	(void) count;
 	node_unasked();
 }
 
 bool
-links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id,
-    struct net_address *ret_address)
+links_peer_address_on(const struct links *, uint32_t, uint32_t,
+    struct net_address *)
 {
-	(void) links;
-	(void) link;
-	(void) node_id;
-	(void) ret_address;
 	return false;
 }
 
 const struct net_address *
-links_peer_standby(const struct links *links, uint32_t link, uint32_t node_id)
+links_peer_standby(const struct links *, uint32_t, uint32_t)
 {
-	(void) links;
-	(void) link;
-	(void) node_id;
-	return NULL;
+	return nullptr;
 }
 
 struct net *
-links_net(const struct links *links, uint32_t link)
+links_net(const struct links *, uint32_t)
 {
-	(void) links;
-	(void) link;
-	return NULL;
+	return nullptr;
 }
 
 const struct net_address *
-net_local(const struct net *net)
+net_local(const struct net *)
 {
-	(void) net;
 	node_unasked();
 }
 
 struct net_peer_counts
-net_peer_counts(const struct net *net, uint32_t node_id)
+net_peer_counts(const struct net *, uint32_t)
 {
-	(void) net;
-	(void) node_id;
 	node_unasked();
 }
 
 const struct net_stats *
-links_stats(struct links *links)
+links_stats(struct links *)
 {
-	(void) links;
 	node_unasked();
 }
 
 uint64_t
-links_overflows(const struct links *links)
+links_overflows(const struct links *)
 {
-	(void) links;
 	node_unasked();
 }
 
 const char *
-net_address_text(const struct net_address *address, char *text, size_t size)
+net_address_text(const struct net_address *, char *text, size_t size)
 {
-	(void) address;
 	(void) snprintf(text, size, "none");
 	return text;
 }
@@ -143,13 +123,13 @@ node_log(void *argument, const char *subsystem, int priority, const char *text)
 	struct cpg_node *node = argument;
 
 	excuse_log_check(node, text);
-	if (strstr(text, "By command of an administrator") != NULL)
+	if (strstr(text, "By command of an administrator") != nullptr)
 		refusals_force_note(node);
-	if (strstr(text, "has won the vote") != NULL)
+	if (strstr(text, "has won the vote") != nullptr)
 		cpg_counted(node->sim, CPG_COUNT_HALVES);
 	if (priority < LOG_INFO)
 		record_note(node->sim, "%u: %s: %s", node->host->node_id, subsystem, text);
-	if (priority <= LOG_ERR && strstr(text, "The configuration stays as it is") == NULL)
+	if (priority <= LOG_ERR && strstr(text, "The configuration stays as it is") == nullptr)
 		judge_fail(node->sim, C6_NO_GHOSTS, "node %u says: %s", node->host->node_id, text);
 }
 
@@ -219,7 +199,7 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	node->tag.place = node_message_place(node, output);
 	node_barrier(node, output);
 	if (output->part_count > 0)
-		in_parts.data = NULL;	/* as the daemon gets it */
+		in_parts.data = nullptr;	/* as the daemon gets it */
 	engines_deliver(node->engines, &in_parts);
 	/* Programs rarely see a late report, because the first message is mostly one of cfg. */
 	if (!was_active && engines_active(node->engines) && node->engines->quorum_is_new)
@@ -265,13 +245,13 @@ node_crowd(struct sim *sim, const struct cpg_node *node)
 
 	if (trace_mix(node->tag.ring, node->host->node_id) % CROWD_PERIOD != 0
 	    || sim->window_frames_max != 0 || sim->network.delay_ns >= MS_NS
-	    || sim->network.bytes_per_us < 500 || day_of(sim) != NULL || sim->options.calm)
+	    || sim->network.bytes_per_us < 500 || day_of(sim) != nullptr || sim->options.calm)
 		return;
 	buf_put_u16(&out, CROWD_SERVICE);
 	buf_put_u16(&out, 0);
 	for (size_t len = sizeof data; len > 4; len /= 2)
 		while (totem_submit_parts(node->host->totem, now_ns, TOTEM_QUEUE_SYNC, TOTEM_AGREED,
-		    &(struct totem_part) { data, len }, 1, NULL) == 0)
+		    &(struct totem_part) { data, len }, 1, nullptr) == 0)
 			;
 	cpg_counted(sim, CPG_COUNT_CROWDS);
 }
@@ -315,7 +295,7 @@ cpg_engines_directory(void)
 {
 	const char *directory = getenv("SIM_ENGINES");	/* replaces the engines of this build */
 
-	return directory != NULL ? directory : CPG_ENGINES_DIR;
+	return directory != nullptr ? directory : CPG_ENGINES_DIR;
 }
 
 static void
@@ -338,7 +318,7 @@ node_start(struct sim *sim, struct host *host)
 		record_note(sim, "%u runs the release", host->node_id);
 	node->config->client_backlog_bytes = cpg_of(sim)->backlog_bytes;
 	node->config->client_grace_ms = cpg_of(sim)->grace_ns / MS_NS;
-	node->tag = (struct tag) { 0 };
+	node->tag = (struct tag) {};
 	node->member_count = node->barrier_count = 0;
 	node->was_active = node->has_met = false;
 	node->read_ns = 0;
@@ -447,11 +427,11 @@ static void
 node_profile(struct sim *sim, struct cpg_sim *cpg)
 {
 	const struct plan *plan = sim->options.plan;
-	struct plan_world unkept = { 0 };
-	struct plan_world *chosen = sim->record != NULL ? &sim->record->world : &unkept;
-	const struct plan_world *w = plan != NULL ? &plan->world : chosen;
+	struct plan_world unkept = {};
+	struct plan_world *chosen = sim->record != nullptr ? &sim->record->world : &unkept;
+	const struct plan_world *w = plan != nullptr ? &plan->world : chosen;
 
-	if (plan == NULL)
+	if (plan == nullptr)
 		node_choose(sim, chosen);
 	cpg->group_count = (uint32_t) w->groups;
 	cpg->client_count = (uint32_t) w->processes;
@@ -471,12 +451,12 @@ node_profile(struct sim *sim, struct cpg_sim *cpg)
 	    30000;
 	if (cpg->flood_bytes > cpg->message_bytes_max)
 		cpg->flood_bytes = cpg->message_bytes_max;
-	cpg->played = plan != NULL;
+	cpg->played = plan != nullptr;
 	if (quorum_alone()) {
 		cpg->client_count = 0;
 		cpg->bank = false;
 	}
-	if (plan != NULL)
+	if (plan != nullptr)
 		return;
 	if (quorum_alone()) {
 		quorum_faults(sim);
@@ -520,7 +500,7 @@ node_init(struct sim *sim)
 		sim->timing.long_silence_ns = patience_long_ns(sim, 0) + sim->timing.heartbeat_ns;
 		sim->timing_default = false;
 	}
-	if (sim->options.lie != NULL)
+	if (sim->options.lie != nullptr)
 		cpg_mutation_init(sim, (const struct cpg_mutant *) sim->options.lie);
 }
 
@@ -531,7 +511,7 @@ node_done(struct sim *sim)
 
 	cpg->ending = true;
 	for (uint32_t i = 0; i < sim->host_count; i++)
-		if (sim->host[i].totem != NULL && sim->host[i].watched)
+		if (sim->host[i].totem != nullptr && sim->host[i].watched)
 			node_end(sim, &sim->host[i]);
 	for (uint32_t i = 0; i < sim->host_count * CPG_CLIENTS_MAX; i++) {
 		link_end(&cpg->client[i]);

@@ -43,16 +43,16 @@ seen_by(const struct client *client)
 }
 
 static void
-on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
+on_quorum(quorum_handle_t, uint32_t quorate, uint64_t ring_seq, uint32_t count,
     uint32_t *members)
 {
 	const struct client *client = link_running();
 	struct day_seen *seen = seen_by(client);
 	const struct history *h = &client->sim->history;
 	const struct period *period = history_period(h, client->sim->host[client->host].proc);
-	const struct ring *ring = period == NULL ? NULL : &h->ring[period->ring];
+	const struct ring *ring = period == nullptr ? nullptr : &h->ring[period->ring];
 	/* The newest ring counts also before its own event. */
-	const bool ring_denies = seen->quorate && quorate == 0 && ring != NULL
+	const bool ring_denies = seen->quorate && quorate == 0 && ring != nullptr
 	    && ring->id.seq != seen->ring_seq;
 	const bool is_new = ring_seq != seen->ring_seq;
 	/* Safety: a node whose leases end must say so, also while the first new ones travel or are
@@ -62,7 +62,6 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	    + (client->sim->network.loss != 0 ? PROBE_AGAIN_NS : 0);
 	uint32_t hosts = 0;
 
-	(void) handle;
 	seen->ring_seq = ring_seq;
 	seen->quorate = quorate != 0;
 	seen->was_quorate |= seen->quorate;
@@ -76,7 +75,7 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 		seen->newest_file = MAX(seen->newest_file, cpg_node_of(client->sim, i)->file_used);
 	record_note(client->sim, "%u is told: %s with the hosts %x", client->host + 1,
 	    seen->quorate ? "quorum" : "no quorum", seen->members);
-	if (!seen->quorate && is_new && ring != NULL && ring->id.seq != ring_seq)
+	if (!seen->quorate && is_new && ring != nullptr && ring->id.seq != ring_seq)
 		progress_ring_late(client->sim, client->host, seen->members);
 	if (!seen->quorate)
 		progress_denied(client->sim, client->host, "an event", /* at_once= */ false);
@@ -91,14 +90,11 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 }
 
 static void
-on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
+on_message(cpg_handle_t, const struct cpg_name *, uint32_t node, uint32_t,
     void *data, size_t len)
 {
 	const struct client *client = link_running();
 
-	(void) handle;
-	(void) group;
-	(void) pid;
 	if (len == sizeof(uint64_t))
 		memcpy(&seen_by(client)->sent_ns[network_find(client->sim, node)->index], data,
 		    len);
@@ -156,7 +152,7 @@ listener_life(struct client *client)
 
 	CONNECT(client, quorum_initialize(&quorum, &quorum_calls, &type));
 	CONNECT(client, quorum_trackstart(quorum, CS_TRACK_CHANGES | CS_TRACK_CURRENT));
-	CONNECT(client, votequorum_initialize(&votes, NULL));
+	CONNECT(client, votequorum_initialize(&votes, nullptr));
 	CONNECT(client, cpg_initialize(&group, &group_calls));
 	listen_to(client, quorum, votes, group);
 	(void) cpg_finalize(group);
@@ -172,7 +168,7 @@ asker_life(struct client *client)
 	uint32_t type;
 	int quorate;
 
-	CONNECT(client, quorum_initialize(&quorum, NULL, &type));
+	CONNECT(client, quorum_initialize(&quorum, nullptr, &type));
 	do {
 		seen_by(client)->asked_ns = sim->now_ns;
 		if (quorum_getquorate(quorum, &quorate) != CS_OK)
@@ -199,7 +195,7 @@ admin_life(struct client *client)
 			node->wants_force = false;
 			refusals_force(client);
 		}
-		if (!node->wants_reload || corosync_cfg_initialize(&handle, NULL) != CS_OK)
+		if (!node->wants_reload || corosync_cfg_initialize(&handle, nullptr) != CS_OK)
 			continue;
 		node->wants_reload = false;
 		(void) corosync_cfg_reload_config(handle);

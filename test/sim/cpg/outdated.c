@@ -25,7 +25,7 @@ refusal_note(const struct host *host, uint32_t node_id, const struct wire_probe 
 	struct refusals *refusals = &node->refusals;
 
 	refusals->last_ns = node->sim->now_ns;
-	if (probe->weight < WEIGHT_QUORATE && day_of(node->sim) != NULL) {
+	if (probe->weight < WEIGHT_QUORATE && day_of(node->sim) != nullptr) {
 		struct day_seen *seen = &day_of(node->sim)->node[host->index].seen;
 		const uint32_t sender = network_find(node->sim, node_id)->index;
 
@@ -253,7 +253,7 @@ refusals_force(struct client *client)
 
 	if (node->refusals.version == 0 || seen->quorate)
 		return;
-	if (votequorum_initialize(&handle, NULL) != CS_OK)
+	if (votequorum_initialize(&handle, nullptr) != CS_OK)
 		return;
 	EACH_HOST(i, seen->members)
 		votes += file_of(sim, i)->votes[i];

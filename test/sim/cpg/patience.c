@@ -24,7 +24,7 @@
 uint64_t
 patience_long_ns(const struct sim *sim, uint32_t file)
 {
-	return day_of(sim) != NULL ? day_of(sim)->file[file].long_ns
+	return day_of(sim) != nullptr ? day_of(sim)->file[file].long_ns
 	    : ((sim->modes & MODE_PATIENCE) != 0 ? 3 : 1) * sim->timing.silence_ns;
 }
 
@@ -33,9 +33,9 @@ patience_timing(const struct cpg_node *node)
 {
 	const struct day *day = day_of(node->sim);
 	const uint64_t long_ns = patience_long_ns(node->sim, node->file_used);
-	struct totem_timing timing = day != NULL ? day->file[node->file_used].timing
+	struct totem_timing timing = day != nullptr ? day->file[node->file_used].timing
 	    : node->sim->timing;
-	const uint64_t usual_ns = day != NULL ? day->file[node->file_used].tolerance_ns
+	const uint64_t usual_ns = day != nullptr ? day->file[node->file_used].tolerance_ns
 	    : timing.silence_ns;
 
 	(void) kv_set_u32(node->store, CS_KEY_PATIENCE_USUAL, (uint32_t) (usual_ns / MS_NS));
@@ -46,7 +46,7 @@ patience_timing(const struct cpg_node *node)
 		return timing;
 	timing.announced = true;
 	timing.silence_ns = long_ns + timing.heartbeat_ns;
-	return day != NULL ? day->file[node->file_used].long_timing : timing;
+	return day != nullptr ? day->file[node->file_used].long_timing : timing;
 }
 
 int
@@ -61,7 +61,7 @@ patience_command(void *argument, enum cs_command command, const void *data, size
 	node->was_patient |= node->patience == CS_PATIENCE_ON;
 	timing = patience_timing(node);
 	cs_assert(totem_reconfigure(node->host->totem, host_clock(node->sim, node->host), &timing,
-	    NULL, 0) == 0);
+	    nullptr, 0) == 0);
 	return 0;
 }
 
@@ -72,7 +72,7 @@ patience_ask(struct sim *sim, uint32_t host, uint32_t seconds)
 {
 	corosync_cfg_handle_t handle;
 	char why[CFG_PATIENCE_WHY_LEN] = "";
-	cs_error_t error = corosync_cfg_initialize(&handle, NULL);
+	cs_error_t error = corosync_cfg_initialize(&handle, nullptr);
 
 	record_note(sim, "%u asks for %u s of patience", sim->host[host].node_id, seconds);
 	if (error == CS_OK) {
@@ -152,7 +152,7 @@ alive_hosts(const struct sim *sim)
 	uint32_t alive = 0;
 
 	EACH_HOST(i, day_of(sim)->all)
-		alive |= (uint32_t) (sim->host[i].totem != NULL) << i;
+		alive |= (uint32_t) (sim->host[i].totem != nullptr) << i;
 	return alive;
 }
 

@@ -117,7 +117,7 @@ program_teller_count(struct client *client, enum teller_count what)
 static struct session *
 program_session(struct client *client, uint32_t session)
 {
-	return session == NONE ? NULL : &cpg_of(client->sim)->trace.session[session];
+	return session == NONE ? nullptr : &cpg_of(client->sim)->trace.session[session];
 }
 
 static struct cpg_event
@@ -178,21 +178,20 @@ program_cut(struct client *client, const struct cpg_cut *cut)
 /* --- callbacks ------------------------------------------------------------------------------- */
 
 static void
-on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
+on_deliver(cpg_handle_t, const struct cpg_name *group, uint32_t node, uint32_t pid,
     void *data, size_t len)
 {
 	struct client *client = link_running();
 	struct cpg_event event = program_event(client, CPG_DELIVER, client->session_first);
 	const struct session *session = program_session(client, event.session);
 
-	(void) handle;
 	if (client->killed)
 		return;
 	event.node = node;
 	event.pid = pid;
 	event.len = len;
 	event.group = (uint32_t) (group->value[1] - '0');
-	if (session != NULL)
+	if (session != nullptr)
 		event.message = trace_message_find(client->sim, session, node, pid, data, len);
 	trace_event(client->sim, &event);
 }
@@ -207,7 +206,7 @@ program_list(const struct cpg_address *from, size_t count, struct place *to)
 }
 
 static void
-on_confchg(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
+on_confchg(cpg_handle_t, const struct cpg_name *group, const struct cpg_address *members,
     size_t member_count, const struct cpg_address *left, size_t left_count,
     const struct cpg_address *joined, size_t joined_count)
 {
@@ -215,7 +214,6 @@ on_confchg(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_a
 	struct cpg_event event = program_event(client, CPG_CONFCHG, client->session_first);
 	static struct place lists[3][LIST_MAX];
 
-	(void) handle;
 	if (client->killed)
 		return;
 	program_list(members, member_count, lists[0]);
@@ -332,7 +330,7 @@ program_send(struct client *client, cpg_handle_t handle, uint32_t len, bool safe
 	struct iovec iov = { .iov_base = malloc(len), .iov_len = len };
 	cs_error_t error;
 
-	cs_assert(iov.iov_base != NULL);
+	cs_assert(iov.iov_base != nullptr);
 	trace_message_fill(sim, message, iov.iov_base);
 	event.message = message;
 	trace_event(sim, &event);
@@ -375,7 +373,7 @@ program_double(struct client *client, cpg_handle_t handle, bool second)
 	cpg_handle_t other = handle;
 	cs_error_t error;
 
-	if (second && cpg_initialize(&other, NULL) != CS_OK)
+	if (second && cpg_initialize(&other, nullptr) != CS_OK)
 		return;
 	error = cpg_join(other, &name);
 	/* If the daemon has closed the connection meanwhile, this is no second join any more. */
@@ -407,7 +405,7 @@ program_is_member(struct client *client)
 {
 	const struct session *session = program_session(client, client->session_last);
 
-	return session != NULL && session->join_ok && !session->leave_ok;
+	return session != nullptr && session->join_ok && !session->leave_ok;
 }
 
 static void
@@ -496,7 +494,7 @@ program_act_ns(struct client *client)
 	if (!cpg_of(client->sim)->played)
 		return client->act_ns;
 	act = play_of_process(client->sim, client->host, client->index, &client->plan_at);
-	return act != NULL ? act->at_ns : NEVER;
+	return act != nullptr ? act->at_ns : NEVER;
 }
 
 /* Gets the next act.  Returns false if there is nothing to do now. */
@@ -746,14 +744,14 @@ program_probe(struct client *client)
 	cpg_iteration_handle_t iteration;
 	struct cpg_event event = program_event(client, CPG_LIST, NONE);
 	static struct place list[CPG_GROUPS_MAX][LIST_MAX];
-	size_t count[CPG_GROUPS_MAX] = { 0 };
+	size_t count[CPG_GROUPS_MAX] = {};
 	cpg_handle_t handle;
 	uint32_t group;
 
 	program_reborn(client);
 	if (program_open(client, &handle) != CS_OK)
 		return;
-	if (cpg_iteration_initialize(handle, CPG_ITERATION_ALL, NULL, &iteration) == CS_OK) {
+	if (cpg_iteration_initialize(handle, CPG_ITERATION_ALL, nullptr, &iteration) == CS_OK) {
 		while (cpg_iteration_next(iteration, &entry) == CS_OK) {
 			group = (uint32_t) (entry.group.value[1] - '0');
 			if (entry.group.length != 2 || group >= CPG_GROUPS_MAX)

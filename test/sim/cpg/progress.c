@@ -170,7 +170,7 @@ tolerance_look(struct sim *sim, uint32_t host)
 	const bool is_patient = node->was_patient;
 	const uint64_t tolerance_ns = is_patient ? file->long_ns : file->tolerance_ns;
 
-	node->was_patient = node->patience == CS_PATIENCE_ON && sim->host[host].totem != NULL;
+	node->was_patient = node->patience == CS_PATIENCE_ON && sim->host[host].totem != nullptr;
 	/* Safety: a request that a fault has overtaken lengthens the wait for that fault. */
 	EACH_HOST(k, is_patient && tolerance_ns > m->tolerance_ns ? holders_of(sim, host) : 0) {
 		(void) EXCUSED("progress: a fault overtakes a request for patience");
@@ -367,7 +367,7 @@ member_look(struct sim *sim, uint32_t host)
 	day->progress->flapping |= flapping_look(sim, host, m->reach);
 	givers_look(sim, host);
 	voters_look(sim, host);
-	m->down_ns = sim->host[host].totem == NULL ? sim->now_ns : m->down_ns;
+	m->down_ns = sim->host[host].totem == nullptr ? sim->now_ns : m->down_ns;
 	m->left_ns = m->heard != m->reach || node->seen.members != m->reach ? sim->now_ns
 	    : m->left_ns;
 	m->cut_ns = node->witness_cut ? sim->now_ns : m->cut_ns;
@@ -439,7 +439,7 @@ side_check(struct sim *sim, struct side *side)
 		CHECKED("progress: a side goes on with its witness");
 	EACH_HOST(i, side->hosts) {
 		const struct day_seen *seen = &day_of(sim)->node[i].seen;
-		const char *lack = NULL;
+		const char *lack = nullptr;
 
 		/* Each listener sends at least one message in each DAY_REPAIR_NS. */
 		EACH_HOST(k, sim->now_ns >= side->whole_ns + 2 * DAY_REPAIR_NS ? side->hosts : 0) {
@@ -453,7 +453,7 @@ side_check(struct sim *sim, struct side *side)
 			lack = "lacks a member";
 		if (!seen->quorate)
 			lack = "has no quorum";
-		if (lack != NULL)
+		if (lack != nullptr)
 			judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " %s, although the hosts %"
 			    PRIx32 " could go on%s since %" PRIu64 " ms", i + 1, lack, side->hosts,
 			    side->needs_device ? " with the device" : "", side->free_ns / MS_NS);
@@ -698,7 +698,8 @@ progress_look(struct sim *sim)
 	p->is_checked = true;
 	p->heirs = day->has_blocks ? blocks_heirs(sim) : 0;
 	EACH_HOST(i, day->all) {
-		p->running |= (uint32_t) (sim->host[i].totem != NULL && !sim->host[i].paused) << i;
+		p->running |= (uint32_t) (sim->host[i].totem != nullptr
+		    && !sim->host[i].paused) << i;
 		tolerance_look(sim, i);
 		if (p->member[i].least_ns < p->least_ns)
 			p->least_ns = p->member[i].least_ns;

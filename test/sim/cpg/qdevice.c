@@ -112,13 +112,12 @@ witness_turn(struct sim *sim)
 /* --- the device --- */
 
 static void
-on_nodes(votequorum_handle_t handle, uint64_t context, votequorum_ring_id_t ring,
+on_nodes(votequorum_handle_t, uint64_t context, votequorum_ring_id_t ring,
     uint32_t member_count, uint32_t *members)
 {
 	struct qdevice *device = (struct qdevice *) (uintptr_t) context;
 	struct sim *sim = device->client->sim;
 
-	(void) handle;
 	device->ring = ring;
 	device->members = day_hosts(sim, members, member_count);
 	device->ask_ns = sim->now_ns + day_of(sim)->heuristics_ns;

@@ -27,7 +27,7 @@ choice(const struct sim *sim, uint64_t what, uint64_t limit)
 bool
 quorum_choose(const struct sim *sim)
 {
-	return choice(sim, 0, 3) == 0 || getenv("SIM_QUORUM") != NULL;
+	return choice(sim, 0, 3) == 0 || getenv("SIM_QUORUM") != nullptr;
 }
 
 /* The environment is searched only once, because each turn of a daemon asks. */
@@ -37,7 +37,7 @@ is_wished(const char *mode, int *known)
 	if (*known < 0) {
 		const char *wish = getenv("SIM_QUORUM");
 
-		*known = wish != NULL && strcmp(wish, mode) == 0;
+		*known = wish != nullptr && strcmp(wish, mode) == 0;
 	}
 	return *known != 0;
 }
@@ -62,7 +62,7 @@ quorum_alone(void)
 static bool
 has_two_node(const struct sim *sim)
 {
-	if (day_of(sim) != NULL)
+	if (day_of(sim) != nullptr)
 		return day_of(sim)->two_node;
 	return quorum_alone() && !blocks_are_wished() && sim->node_count == 2
 	    && choice(sim, 8, 2) == 0;
@@ -90,7 +90,7 @@ quorum_waits_for_all(const struct sim *sim)
 bool
 quorum_has_files(const struct sim *sim)
 {
-	return quorum_alone() && !has_two_node(sim) && (sim->options.plan != NULL
+	return quorum_alone() && !has_two_node(sim) && (sim->options.plan != nullptr
 	    ? sim->options.plan->world.files != 0 : choice(sim, 13, 2) == 0);
 }
 
@@ -232,7 +232,7 @@ quorum_configure(struct cpg_node *node, struct kv *store)
 	if (!cpg_of(sim)->quorum)
 		return;
 	(void) kv_set_text(store, "quorum.provider", "corosync_votequorum");
-	if (cpg_of(sim)->configure != NULL) {
+	if (cpg_of(sim)->configure != nullptr) {
 		cpg_of(sim)->configure(file, store);
 		return;
 	}
@@ -262,8 +262,8 @@ is_up_to_date(const struct cpg_node *node)
 static bool
 has_result(const struct cpg_node *node)
 {
-	return node->engines != NULL && node->host->totem != NULL
-	    && engines_active(node->engines) && node->engines->quorum.provider != NULL
+	return node->engines != nullptr && node->host->totem != nullptr
+	    && engines_active(node->engines) && node->engines->quorum.provider != nullptr
 	    && is_up_to_date(node);
 }
 
@@ -292,7 +292,7 @@ counts_twice(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b
 {
 	const struct host *original = network_find(sim, a->host->node_id);
 
-	return original != NULL && a->host->index == sim->node_count && a->member_count == 1
+	return original != nullptr && a->host->index == sim->node_count && a->member_count == 1
 	    && ring_id_equal(&cpg_node_of(sim, original->index)->ring, &b->ring)
 	    && EXCUSED("a double has quorum with the votes of its original");
 }
@@ -314,7 +314,7 @@ two_node_check(const struct cpg_node *node)
 static bool
 answers_quorate(const struct cpg_node *node)
 {
-	return node->engines != NULL && node->engines->quorum.quorate
+	return node->engines != nullptr && node->engines->quorum.quorate
 	    && node->engines->quorum.until_ns > host_clock(node->sim, node->host);
 }
 
@@ -327,7 +327,7 @@ quorum_files_note(struct cpg_node *node, bool begins)
 	for (uint32_t i = 0; i < node->sim->node_count && quorum_alone(); i++) {
 		const struct cpg_node *member = cpg_node_of(node->sim, i);
 
-		if ((node->members >> i & 1) != 0 && member->engines != NULL
+		if ((node->members >> i & 1) != 0 && member->engines != nullptr
 		    && (begins || ring_id_equal(&member->ring, &node->ring)))
 			node->ring_files |= 1u << member->file_used;
 	}

@@ -6,7 +6,7 @@
 #include "exec/totem/internal.h"
 #include "test/sim/cpg/refusal_tap.h"
 
-__typeof__(outdated_on_probe) __real_outdated_on_probe, __wrap_outdated_on_probe;
+typeof(outdated_on_probe) __real_outdated_on_probe, __wrap_outdated_on_probe;
 
 bool
 __wrap_outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe,

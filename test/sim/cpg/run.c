@@ -65,7 +65,7 @@ run_waits(struct sim *sim, uint32_t session, enum cpg_property *ret_property)
 	static char text[200];
 
 	if (s->end != SESSION_LIVE || !s->join_ok || run_stuck(sim, s) || s->seen_leave)
-		return NULL;
+		return nullptr;
 	if (!s->seen_join || s->leave_ok) {
 		*ret_property = s->seen_join ? C4_LEAVE_POINT : C11_REJOIN;
 		(void) snprintf(text, sizeof text, "%s waits for the change in which it %s",
@@ -82,7 +82,7 @@ run_waits(struct sim *sim, uint32_t session, enum cpg_property *ret_property)
 			return text;
 		}
 	}
-	return NULL;
+	return nullptr;
 }
 
 /* Returns NULL, or a text about a process that has ended and is still in a member's view.  This may
@@ -95,7 +95,7 @@ run_ghost(struct sim *sim, uint32_t session)
 	static char text[200];
 
 	if (!trace_present(sim, s, s->host, s->group) || run_stuck(sim, s))
-		return NULL;
+		return nullptr;
 	for (size_t i = 0; i < s->view_count; i++) {
 		const struct place *place = &s->view[i];
 		bool there = false;
@@ -110,7 +110,7 @@ run_ghost(struct sim *sim, uint32_t session)
 		    PRIu32 " to leave", judge_session(sim, session), place->pid, place->node);
 		return text;
 	}
-	return NULL;
+	return nullptr;
 }
 
 static const char *
@@ -127,7 +127,7 @@ run_bank_waits(const struct sim *sim)
 		    && ledger->replica[ledger->order[i].replica].alive
 		    && ledger->replica[ledger->order[i].replica].members > 0)
 			return "a customer of the bank waits";
-	return NULL;
+	return nullptr;
 }
 
 static const char *
@@ -138,25 +138,25 @@ run_unsettled(struct sim *sim, enum cpg_property *ret_property)
 	bool stuck = false;
 
 	*ret_property = (enum cpg_property) V14_LIVENESS;
-	if (text != NULL)
+	if (text != nullptr)
 		return text;
 	*ret_property = C9_BARRIER;
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && !cpg_of(sim)->node[i].was_active)
+		if (sim->host[i].totem != nullptr && !cpg_of(sim)->node[i].was_active)
 			return "the engines of a node are not synchronised";
-	for (uint32_t i = 0; i < trace->session_count && text == NULL; i++) {
+	for (uint32_t i = 0; i < trace->session_count && text == nullptr; i++) {
 		stuck = stuck || run_stuck(sim, &trace->session[i]);
 		text = run_waits(sim, i, ret_property);
 	}
-	if (text == NULL) {
+	if (text == nullptr) {
 		*ret_property = C13_SAVINGS;
 		text = run_bank_waits(sim);
 	}
-	for (uint32_t i = 0; i < trace->session_count && text == NULL; i++) {
+	for (uint32_t i = 0; i < trace->session_count && text == nullptr; i++) {
 		*ret_property = C6_NO_GHOSTS;
 		text = run_ghost(sim, i);
 	}
-	if (text != NULL && stuck && *ret_property == C7_SELF_DELIVERY)
+	if (text != nullptr && stuck && *ret_property == C7_SELF_DELIVERY)
 		*ret_property = C12_FLOW;
 	return text;
 }
@@ -166,13 +166,13 @@ run_settled(struct sim *sim)
 {
 	enum cpg_property property;
 
-	return run_unsettled(sim, &property) == NULL;
+	return run_unsettled(sim, &property) == nullptr;
 }
 
 static bool
 run_ring_settled(struct sim *sim)
 {
-	return check_v14_unsettled(&sim->history, sim->forever) == NULL;
+	return check_v14_unsettled(&sim->history, sim->forever) == nullptr;
 }
 
 static void
@@ -182,7 +182,7 @@ run_not_settled(struct sim *sim, const char *when)
 	const char *text = run_unsettled(sim, &property);
 
 	check_fail(&sim->check, (enum property) property, "%s: %s", when,
-	    text == NULL ? "the cluster does not come to rest" : text);
+	    text == nullptr ? "the cluster does not come to rest" : text);
 	sim->check.failed_at_ns = sim->now_ns;
 }
 
@@ -263,10 +263,10 @@ run_epilogue(struct sim *sim)
 	struct cpg_sim *cpg = cpg_of(sim);
 	const struct plan *plan = sim->options.plan;
 	struct plan *record = sim->record;
-	uint64_t each = plan != NULL ? plan->world.after_each : 40 + 20 * sim->node_count;
+	uint64_t each = plan != nullptr ? plan->world.after_each : 40 + 20 * sim->node_count;
 	uint64_t rounds = 0;
 
-	sim->record = NULL;
+	sim->record = nullptr;
 	sim->chance.state = sim->options.seed ^ UINT64_C(0xd6e8feb86659fd93);
 	cpg->played = false;
 	if (each > 0) {
@@ -275,12 +275,12 @@ run_epilogue(struct sim *sim)
 		run_acts(sim, each);
 	}
 	/* If many processes were dead for a long time, few messages have been sent so far. */
-	while (plan != NULL ? rounds < plan->world.after_extra :
+	while (plan != nullptr ? rounds < plan->world.after_extra :
 	    rounds < 5 && sim->result.app[CPG_COUNT_SENT] < MESSAGES_MIN) {
 		run_acts(sim, MESSAGES_MIN / 4);
 		rounds++;
 	}
-	if (record != NULL) {
+	if (record != nullptr) {
 		record->world.after_each = each;
 		record->world.after_extra = rounds;
 	}
@@ -298,15 +298,15 @@ run_judgement(struct sim *sim)
 	cpg->ledger.closed = true;
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		link_wake(run_client(sim, i, CPG_TELLER));
-		if (sim->host[i].totem != NULL)
+		if (sim->host[i].totem != nullptr)
 			run_start(sim, i, CPG_PROBE, program_probe);
 	}
 	sim_run_for(sim, SEC_NS);
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (sim->host[i].totem != NULL && !run_client(sim, i, CPG_PROBE)->ended)
+		if (sim->host[i].totem != nullptr && !run_client(sim, i, CPG_PROBE)->ended)
 			judge_fail(sim, C6_NO_GHOSTS, "node %" PRIu32 " does not say who is in"
 			    " its groups", sim->host[i].node_id);
-	if (cpg->mutant != NULL && cpg->mutant->final != NULL)
+	if (cpg->mutant != nullptr && cpg->mutant->final != nullptr)
 		cpg->mutant->final(sim);
 	judge_final(sim);
 }
@@ -319,7 +319,7 @@ run_half_refuses_file(struct sim *sim)
 		const struct cpg_node *node = cpg_node_of(sim, i);
 		struct cs_value value;
 
-		if (sim->host[i].totem == NULL || node->file_used == node->file_on_disk)
+		if (sim->host[i].totem == nullptr || node->file_used == node->file_on_disk)
 			continue;
 		if (kv_get(node->store, "runtime.votequorum.witness.has_vote", &value) == 0
 		    && *(const uint8_t *) value.data != 0)
@@ -338,7 +338,7 @@ run_refusal_follow(struct sim *sim)
 	if (!run_half_refuses_file(sim))
 		return false;
 	for (uint32_t i = 0; i < sim->node_count; i++) {
-		if (sim->host[i].totem != NULL || sim->host[i].off)
+		if (sim->host[i].totem != nullptr || sim->host[i].off)
 			continue;
 		record_note(sim, "the refusal asks for the absent node %u", sim->host[i].node_id);
 		act_do(sim, (struct act) { .kind = ACT_START, .host = i, .value = HOST_INTACT });
@@ -420,7 +420,7 @@ run_seed(struct sim *sim)
 void
 cpg_act(struct sim *sim, const struct act *act)
 {
-	if (day_of(sim) != NULL)
+	if (day_of(sim) != nullptr)
 		day_act(sim, act);
 	else if (act->kind == ACT_WITNESS_FAILS)
 		sim->faults_on = true;
@@ -433,8 +433,8 @@ cpg_run(struct sim *sim)
 {
 	uint64_t faults = 0;
 
-	if (day_of(sim) != NULL) {
-		if (sim->options.plan != NULL)
+	if (day_of(sim) != nullptr) {
+		if (sim->options.plan != nullptr)
 			day_play(sim);
 		else
 			day_run(sim);
@@ -442,13 +442,13 @@ cpg_run(struct sim *sim)
 		return sim->result.failed;
 	}
 	run_start_all(sim);
-	if (sim->options.plan != NULL)
+	if (sim->options.plan != nullptr)
 		sim_play(sim);
 	else
 		faults = run_seed(sim);
 	if (sim->check.failed == 0)
 		run_converge(sim);
-	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == NULL
+	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == nullptr
 	    && !quorum_alone())
 		run_not_easy(sim, faults);
 	sim_finish(sim);

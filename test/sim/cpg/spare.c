@@ -25,7 +25,7 @@ void
 spare_configure(struct cpg_node *node)
 {
 	node->config->bypass = node->sim->sick.bypass;
-	node->spare = (struct spare_watch) { 0 };
+	node->spare = (struct spare_watch) {};
 	if (first_group_forbids(node->sim))
 		(void) kv_set_text(node->store, "totem.bypass_forbidden_groups",
 		    "stonith-ng, g0 dlm:controld");
@@ -54,7 +54,7 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 {
 	const struct day *day = day_of(node->sim);
 	/* A released engine has another struct vq. */
-	const bool is_opaque = day == NULL && mixed_is_released(node->host->totem);
+	const bool is_opaque = day == nullptr && mixed_is_released(node->host->totem);
 	const struct vq *vq;
 	uint32_t votes = 0;
 
@@ -62,7 +62,7 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 		return false;
 	if (is_opaque && EXCUSED("C19 the votes of a released engine are unknown"))
 		return false;
-	if (day != NULL)
+	if (day != nullptr)
 		return !day_may_hold(day, node->members
 		    & ~(1u << network_find(node->sim, node_id)->index), /* device= */ false);
 	vq = engines_find(node->engines, "votequorum")->instance;
@@ -71,7 +71,7 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 		const struct vq_voter *voter = vq_voter_find(vq->result.voters, m->node_id);
 
 		if (m->node_id != node_id)
-			votes += voter != NULL ? voter->votes : m->votes;
+			votes += voter != nullptr ? voter->votes : m->votes;
 	}
 	return 2 * votes < vq->result.voters->expected_votes;
 }
@@ -95,8 +95,8 @@ spare_check(struct cpg_node *node)
 	CHECKED("C19 a bypass is allowed");
 	why = !node->sim->sick.bypass ? "the key forbids that"
 	    : group_forbids(node) ? "a group forbids that"
-	    : quorum_needs(node, out) ? "quorum needs it" : NULL;
-	node->spare.visits = why == NULL ? 0 : node->spare.visits + 1;
+	    : quorum_needs(node, out) ? "quorum needs it" : nullptr;
+	node->spare.visits = why == nullptr ? 0 : node->spare.visits + 1;
 	if (node->spare.visits > 0 && node->spare.visits <= VISITS_MAX)
 		(void) EXCUSED("C19 a forbidden bypass finishes its rotations");
 	if (node->spare.visits > VISITS_MAX)

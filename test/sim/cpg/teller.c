@@ -31,7 +31,7 @@ struct teller {
 static struct teller *
 teller_of(cpg_handle_t handle)
 {
-	void *teller = NULL;
+	void *teller = nullptr;
 
 	(void) cpg_context_get(handle, &teller);
 	return teller;
@@ -50,29 +50,24 @@ teller_account(const char *name)
 }
 
 static void
-on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid,
+on_message(cpg_handle_t handle, const struct cpg_name *, uint32_t node, uint32_t pid,
     void *data, size_t len)
 {
 	struct teller *teller = teller_of(handle);
 
-	(void) group;
 	if (!program_killed(teller->client))
 		cs_assert(replica_deliver(teller->replica, (struct member) { node, pid }, data,
 		    len) == 0);
 }
 
 static void
-on_view(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
-    size_t member_count, const struct cpg_address *left, size_t left_count,
-    const struct cpg_address *joined, size_t joined_count)
+on_view(cpg_handle_t handle, const struct cpg_name *, const struct cpg_address *members,
+    size_t member_count, const struct cpg_address *, size_t,
+    const struct cpg_address *, size_t joined_count)
 {
 	struct teller *teller = teller_of(handle);
 	struct member self = { program_node(teller->client), program_pid(teller->client) };
 
-	(void) group;
-	(void) left;
-	(void) left_count;
-	(void) joined;
 	if (program_killed(teller->client))
 		return;
 	cs_assert(member_count <= CPG_MEMBERS_MAX);
@@ -94,7 +89,7 @@ teller_holders(const struct teller *teller, struct ledger_order *order, const st
 	for (size_t i = 0; i < ledger->replica_count; i++) {
 		const struct replica *replica = ledger->replica[i].books;
 
-		if (ledger->replica[i].alive && bank_entry(replica_bank(replica), tx) != NULL)
+		if (ledger->replica[i].alive && bank_entry(replica_bank(replica), tx) != nullptr)
 			order->holders[i / 64] |= UINT64_C(1) << (i % 64);
 	}
 }
@@ -195,7 +190,7 @@ teller_customer(struct teller *teller)
 		ledger->order_room = ledger->order_room == 0 ? 64 : 2 * ledger->order_room;
 		ledger->order = realloc(ledger->order,
 		    ledger->order_room * sizeof *ledger->order);
-		cs_assert(ledger->order != NULL);
+		cs_assert(ledger->order != nullptr);
 	}
 	/* This is the order's id until it is answered.  The replica counts its orders from 1. */
 	ledger->order[ledger->order_count++] = (struct ledger_order) {
@@ -246,7 +241,7 @@ teller_books(struct teller *teller)
 				entry->entry_room = 2 * entry->entry_room + 64;
 				entry->entry = realloc(entry->entry,
 				    entry->entry_room * sizeof *entry->entry);
-				cs_assert(entry->entry != NULL);
+				cs_assert(entry->entry != nullptr);
 			}
 			entry->entry[entry->entry_count++] = (struct ledger_entry) {
 				.node = tx->id.node, .incarnation = tx->id.incarnation,
@@ -304,7 +299,7 @@ teller_process(struct teller *teller)
 	teller->incarnation = UINT64_C(1000000) + teller->number;
 	teller->replica = replica_new(teller->incarnation);
 	teller->written = false;
-	cs_assert(teller->replica != NULL);
+	cs_assert(teller->replica != nullptr);
 	*teller_entry(teller) = (struct ledger_replica) { .node = program_node(client),
 	    .pid = program_pid(client), .alive = true, .books = teller->replica };
 	while (!program_killed(client) && !ledger->closed) {

@@ -63,7 +63,7 @@ on_view(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_addr
 	(void) left, (void) left_count, (void) joined, (void) joined_count;
 	seen_here()->members = member_count;
 	seen_here()->view_ns = scene.sim->now_ns;
-	if (totem != NULL)
+	if (totem != nullptr)
 		seen_here()->lease_ns = MAX(scene.sim->now_ns, totem_promised_ns(totem));
 }
 
@@ -156,7 +156,7 @@ reloader_life(struct client *client)
 {
 	corosync_cfg_handle_t handle;
 
-	cs_assert(corosync_cfg_initialize(&handle, NULL) == CS_OK);
+	cs_assert(corosync_cfg_initialize(&handle, nullptr) == CS_OK);
 	if (corosync_cfg_reload_config(handle) == CS_OK)
 		scene.reloaded_ns = client->sim->now_ns;
 	(void) corosync_cfg_finalize(handle);
@@ -219,9 +219,8 @@ all_are_active(struct sim *sim)
 }
 
 static bool
-all_have_quorum(struct sim *sim)
+all_have_quorum(struct sim *)
 {
-	(void) sim;
 	for (uint32_t i = 0; i < scene.running; i++)
 		if (scene.seen[i].members != scene.running
 		    || scene.seen[i].quorate_nodes != scene.running)
@@ -391,9 +390,8 @@ messages_pass_reloads(void)
 }
 
 static bool
-third_lacks_quorum(struct sim *sim)
+third_lacks_quorum(struct sim *)
 {
-	(void) sim;
 	return scene.seen[2].quorate_nodes == 0;
 }
 
@@ -428,7 +426,7 @@ quorum_precedes_backlog(void)
 int
 times_main(void)
 {
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	for (scene.round = 1; scene.round <= ROUNDS; scene.round++) {
 		client_dies();
 		node_ends();

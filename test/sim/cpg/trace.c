@@ -51,11 +51,11 @@ hash_map_new(void)
 struct hash_map *
 hash_map_free(struct hash_map *map)
 {
-	if (map == NULL)
-		return NULL;
+	if (map == nullptr)
+		return nullptr;
 	free(map->entry);
 	free(map);
-	return NULL;
+	return nullptr;
 }
 
 static struct hash_entry *
@@ -167,14 +167,13 @@ trace_message_is(const struct sim *sim, uint32_t message, const uint8_t *data, s
 }
 
 uint32_t
-trace_message_find(const struct sim *sim, const struct session *to, uint32_t node, uint32_t pid,
+trace_message_find(const struct sim *sim, const struct session *, uint32_t node, uint32_t pid,
     const uint8_t *data, size_t len)
 {
 	const struct trace *trace = &cpg_of(sim)->trace;
 	struct buf_reader in = buf_reader(data, len);
 	uint32_t magic = buf_get_u32(&in), message = buf_get_u32(&in);
 
-	(void) to;
 	if (len >= HEAD_BYTES)
 		return magic == MESSAGE_MAGIC && message < trace->message_count
 		    && trace_message_is(sim, message, data, len) ? message : NONE;
@@ -217,7 +216,7 @@ trace_move(const struct trace *trace, uint32_t host, uint64_t next)
 	for (size_t i = trace->move_count; i-- > 0;)
 		if (trace->move[i].host == host && trace->move[i].next == next)
 			return &trace->move[i];
-	return NULL;
+	return nullptr;
 }
 
 const struct move_of *
@@ -226,7 +225,7 @@ trace_move_at(const struct trace *trace, uint32_t host, uint64_t place)
 	for (size_t i = trace->move_count; i-- > 0;)
 		if (trace->move[i].host == host && trace->move[i].place == place)
 			return &trace->move[i];
-	return NULL;
+	return nullptr;
 }
 
 const struct move_of *
@@ -235,7 +234,7 @@ trace_move_last(const struct trace *trace, uint32_t host, uint64_t ring)
 	for (size_t i = trace->move_count; i-- > 0;)
 		if (trace->move[i].host == host && trace->move[i].ring == ring)
 			return &trace->move[i];
-	return NULL;
+	return nullptr;
 }
 
 bool
@@ -253,7 +252,7 @@ trace_present(struct sim *sim, const struct session *session, uint32_t host, uin
 	const struct host *there = &sim->host[session->host], *here = &sim->host[host];
 
 	if (session->group != group || session->end != SESSION_LIVE || !session->join_ok
-	    || session->leave_ok || there->totem == NULL || here->totem == NULL
+	    || session->leave_ok || there->totem == nullptr || here->totem == nullptr
 	    || there->generation != session->daemon)
 		return false;
 	return cpg_node_of(sim, session->host)->tag.ring == cpg_node_of(sim, host)->tag.ring;
@@ -323,7 +322,7 @@ trace_closed(const struct trace *trace, const struct session *session,
 {
 	uint64_t number = hash_map_get(trace->views, trace_view_key(session, event));
 
-	return number == 0 ? NULL : &trace->closed[number - 1];
+	return number == 0 ? nullptr : &trace->closed[number - 1];
 }
 
 static uint64_t
@@ -339,7 +338,7 @@ trace_seen_joining(const struct trace *trace, uint32_t member, uint32_t node, ui
 	uint64_t number = place == 0 ? 0 :
 	    hash_map_get(trace->joined, trace_process_key(place, node, pid));
 
-	return number == 0 ? NULL : &trace->session[number - 1];
+	return number == 0 ? nullptr : &trace->session[number - 1];
 }
 
 /* --- adding events --------------------------------------------------------------------------- */
@@ -508,9 +507,9 @@ static void
 trace_add(struct sim *sim, const struct cpg_event *event)
 {
 	struct trace *trace = &cpg_of(sim)->trace;
-	struct session *s = event->session == NONE ? NULL : &trace->session[event->session];
+	struct session *s = event->session == NONE ? nullptr : &trace->session[event->session];
 
-	if (s == NULL)
+	if (s == nullptr)
 		return;
 	switch (event->kind) {
 	case CPG_JOINED:
@@ -595,12 +594,12 @@ trace_story(struct sim *sim, const struct cpg_event *event)
 
 	if (event->kind == CPG_FLOW)	/* it comes at every turn while something waits */
 		return;
-	if (out != NULL) {
+	if (out != nullptr) {
 		(void) fprintf(out, "[%9" PRIu64 ".%03" PRIu64 " ms]    ", event->at_ns / MS_NS,
 		    event->at_ns % MS_NS / US_NS);
 		trace_line(out, sim, event);
 	}
-	if (sim->tale != NULL && (event->kind == CPG_DELIVER || event->kind == CPG_CONFCHG
+	if (sim->tale != nullptr && (event->kind == CPG_DELIVER || event->kind == CPG_CONFCHG
 	    || event->kind == CPG_END || event->kind == CPG_CUT)) {
 		(void) printf("                    ");
 		trace_line(stdout, sim, event);

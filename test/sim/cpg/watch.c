@@ -156,7 +156,7 @@ watch_cut(struct wire *wire, bool slow)
 	cpg_counted(sim, CPG_COUNT_CUT);
 	if (cut.for_room)
 		cpg_counted(sim, CPG_COUNT_CUT_FOR_ROOM);
-	if (wire->client == NULL)
+	if (wire->client == nullptr)
 		return;
 	cut.read_bytes = watch_bytes(wire);
 	record_note(sim, "%u: process %u is too slow: cut off; it has read %llu bytes lately",
@@ -216,7 +216,7 @@ service_settle(struct service *service)
 	if (!flow.slowed || flow.counted_bytes > cpg_of(sim)->backlog_bytes / 4)
 		service->relieved_ns = now_ns;
 	flow.relieved_ns = now_ns - service->relieved_ns;
-	flow.still_ns = watch_still(service, NULL, &flow.still_pid);
+	flow.still_ns = watch_still(service, nullptr, &flow.still_pid);
 	if (flow.slowed || !flow.nothing_waits || flow.counted_bytes > 0)
 		trace_event(sim, &(struct cpg_event) { .at_ns = sim->now_ns, .kind = CPG_FLOW,
 		    .session = NONE, .message = NONE, .node = service->node->host->node_id,
@@ -230,13 +230,14 @@ watch_settle(struct cpg_node *node)
 	const bool everyday = quorum_everyday();
 	struct ipc_conn *conn;
 
-	for (struct service *service = node->services; service != NULL; service = service->next) {
+	for (struct service *service = node->services; service != nullptr;
+	    service = service->next) {
 		if (!everyday) {
 			service_settle(service);
 			continue;
 		}
 		TAILQ_FOREACH(conn, &service->ipc.conns, link)
-			if (wire_of(conn)->call != 0 || (conn->page != NULL
+			if (wire_of(conn)->call != 0 || (conn->page != nullptr
 			    && conn->page->to_client.head != wire_of(conn)->woken))
 				wire_settle(wire_of(conn));
 	}
@@ -245,7 +246,7 @@ watch_settle(struct cpg_node *node)
 bool
 watch_slows(const struct cpg_node *node)
 {
-	for (const struct service *service = node->services; service != NULL;
+	for (const struct service *service = node->services; service != nullptr;
 	    service = service->next)
 		if (service->slowed)
 			return true;

@@ -50,7 +50,7 @@ wire_memory(struct wire *wire)
 
 	/* calloc() needs no real memory for the parts that are never touched. */
 	wire->memory = calloc(1, ipc_map_bytes(bytes, bytes));
-	cs_assert(wire->memory != NULL);
+	cs_assert(wire->memory != nullptr);
 	wire_page(wire)->to_daemon.consumer_wish = IPC_ASLEEP;
 	wire_page(wire)->to_client.consumer_wish = IPC_ARMED;
 	wire_rings(wire, &unused, &wire->seen);
@@ -64,10 +64,10 @@ wire_new(struct cpg_node *node, const char *name, struct client *client)
 	struct service *service = node->services;
 	struct wire *wire;
 
-	while (service != NULL && strcmp(service->ipc.name, name) != 0)
+	while (service != nullptr && strcmp(service->ipc.name, name) != 0)
 		service = service->next;
-	if (node->engines == NULL || service == NULL)
-		return NULL;
+	if (node->engines == nullptr || service == nullptr)
+		return nullptr;
 	wire = util_alloc(sizeof *wire);
 	wire->client = client;
 	wire->welcome = 1;
@@ -82,7 +82,7 @@ wire_new(struct cpg_node *node, const char *name, struct client *client)
 void
 wire_put(struct wire *wire)
 {
-	if (wire->conn.server != NULL || wire->client != NULL)
+	if (wire->conn.server != nullptr || wire->client != nullptr)
 		return;
 	free(wire->memory);
 	free(wire->tag);
@@ -92,7 +92,7 @@ wire_put(struct wire *wire)
 void
 wire_ring(struct wire *wire)
 {
-	if (wire->conn.server == NULL || !wire->heard)
+	if (wire->conn.server == nullptr || !wire->heard)
 		return;
 	wire->bell = true;
 	service_soon(service_of(wire->conn.server));
@@ -102,7 +102,7 @@ void
 wire_hang_up(struct wire *wire)
 {
 	wire->hung_up = true;
-	if (wire->conn.server != NULL && wire->heard)
+	if (wire->conn.server != nullptr && wire->heard)
 		service_soon(service_of(wire->conn.server));
 }
 
@@ -110,7 +110,7 @@ void
 wire_close(struct wire *wire)
 {
 	wire_hang_up(wire);
-	wire->client = NULL;
+	wire->client = nullptr;
 	wire_put(wire);
 }
 
@@ -156,7 +156,7 @@ __wrap_ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *i
 	int r = __real_ipc_event(conn, function, iov, count);
 
 	node->tag.number = ++node->event_last;
-	if (conn->stats.events != before && wire->client != NULL)
+	if (conn->stats.events != before && wire->client != nullptr)
 		wire_tag_add(wire, &node->tag);
 	return r;
 }
@@ -166,7 +166,7 @@ wire_settle(struct wire *wire)
 {
 	struct ipc_ring_record record;
 
-	if (wire->client == NULL)
+	if (wire->client == nullptr)
 		return;
 	while (ipc_ring_peek(&wire->seen, &record) == 0)
 		ipc_ring_advance(&wire->seen, &record);

@@ -33,7 +33,7 @@ mixed_is_released(const struct totem *totem)
 	return ((uintptr_t) totem & 1) != 0;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 release_refuse(const char *path, const char *reason)
 {
 	(void) fprintf(stderr, "Cannot use %s: %s\n", path, reason);
@@ -49,8 +49,8 @@ release_load(void)
 
 	(void) snprintf(path, sizeof path, "%s/core", mixed_directory());
 	object = dlopen(path, RTLD_NOW | RTLD_LOCAL);
-	released = object != NULL ? dlsym(object, "core_table") : NULL;
-	if (released == NULL)
+	released = object != nullptr ? dlsym(object, "core_table") : nullptr;
+	if (released == nullptr)
 		release_refuse(path, dlerror());
 	if (memcmp(released->shape, shape, sizeof shape) != 0)
 		release_refuse(path, "the types of totem.h have changed, so "
@@ -64,7 +64,7 @@ starts_released(const struct host *host)
 {
 	struct prng prng = { host->sim->options.seed << 24 ^ host->generation << 8 ^ host->index };
 
-	return mixed_directory() != NULL && prng_below(&prng, 2) == 0;
+	return mixed_directory() != nullptr && prng_below(&prng, 2) == 0;
 }
 
 void
@@ -76,15 +76,15 @@ mixed_ring_note(struct sim *sim, const struct host *host)
 	for (size_t i = 0; i < count && mixed_is_released(host->totem); i++) {
 		const struct host *other = network_find(sim, members[i].node_id);
 
-		if (other != NULL && other->totem != NULL && !mixed_is_released(other->totem))
+		if (other != nullptr && other->totem != nullptr && !mixed_is_released(other->totem))
 			REACHED("a released daemon works beside a present one");
 	}
 }
 
 /* --- the functions of totem.h --- */
 
-__typeof__(totem_new) __real_totem_new, __wrap_totem_new;
-__typeof__(totem_free) __real_totem_free, __wrap_totem_free;
+typeof(totem_new) __real_totem_new, __wrap_totem_new;
+typeof(totem_free) __real_totem_free, __wrap_totem_free;
 
 int
 __wrap_totem_new(const struct totem_config *config, struct totem **ret_totem)
@@ -94,7 +94,7 @@ __wrap_totem_new(const struct totem_config *config, struct totem **ret_totem)
 
 	if (!starts_released(host))
 		return __real_totem_new(config, ret_totem);
-	if (released == NULL)
+	if (released == nullptr)
 		release_load();
 	r = released->totem_new(config, ret_totem);
 	if (r == 0)
@@ -111,7 +111,7 @@ __wrap_totem_free(struct totem *totem)
 }
 
 #define CALL(type, name, parameters, arguments) \
-	__typeof__(name) __real_##name, __wrap_##name; \
+	typeof(name) __real_##name, __wrap_##name; \
 	type \
 	__wrap_##name parameters \
 	{ \

@@ -21,7 +21,7 @@ trace_translate(void *host, const struct totem_trace *trace)
 	struct totem_trace event = *trace;
 	struct totem_reason reason;
 
-	if (trace->reason != NULL && trace->reason->rule > TOTEM_RULE_PARTED) {
+	if (trace->reason != nullptr && trace->reason->rule > TOTEM_RULE_PARTED) {
 		reason = *trace->reason;
 		reason.rule -= TOTEM_RULE_PARTED - TOTEM_RULE_BACKLOG;
 		event.reason = &reason;
@@ -34,7 +34,7 @@ new_translate(const struct totem_config *config, struct totem **ret_totem)
 {
 	struct totem_config copy = *config;
 
-	if (config->trace != NULL) {
+	if (config->trace != nullptr) {
 		host_trace = config->trace;
 		copy.trace = trace_translate;
 	}

@@ -20,9 +20,9 @@
 
 struct core_table {
 	size_t shape[sizeof (size_t[]) CORE_SHAPE / sizeof(size_t)];
-	__typeof__(totem_new) *totem_new;
-	__typeof__(totem_free) *totem_free;
-#define CALL(type, name, parameters, arguments)	__typeof__(name) *name;
+	typeof(totem_new) *totem_new;
+	typeof(totem_free) *totem_free;
+#define CALL(type, name, parameters, arguments)	typeof(name) *name;
 #include "calls.inc"
 #undef CALL
 };
