@@ -42,7 +42,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
 	test/unit/test_backlog test/unit/test_window test/unit/test_stall test/unit/test_wait \
-	test/unit/test_wire_level \
+	test/unit/test_wire test/unit/test_wire_level \
 	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules \
 	test/unit/test_votequorum_cases
 unit_tests += test/unit/test_votequorum_forecast test/unit/test_votequorum_verdicts
@@ -72,6 +72,7 @@ test_unit_test_checksum_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_backlog_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 unit_tests += test/unit/test_exclusion
 test_unit_test_exclusion_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
+test_unit_test_wire_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_wire_level_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_stall_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_window_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
