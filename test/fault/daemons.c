@@ -222,7 +222,8 @@ size_of(const char *path)
 void
 daemon_log_mark(unsigned int node)
 {
-	(void) truncate(path_of(node, "said"), 0);
+	if (truncate(path_of(node, "said"), 0) < 0 && errno != ENOENT)
+		fault_fail("cannot empty the output of node %u: %s", node, strerror(errno));
 	daemons[node].log_mark = size_of(path_of(node, "log"));
 }
 
