@@ -60,7 +60,7 @@ on_ready(void *host)
 }
 
 /* In the middle of whatever it was: nothing is taken down.  Our last words tell the others. */
-[[noreturn]] static void
+[[gnu::noreturn]] static void
 on_fail(void *host, const char *engine, const char *why)
 {
 	struct daemon *d = host;

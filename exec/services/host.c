@@ -158,7 +158,7 @@ host_log(const struct cs_host *host, int priority, const char *format, ...)
 	host->set->config.log(host->set->config.host, host->engine.subsystem, priority, line);
 }
 
-[[noreturn]] static void
+[[gnu::noreturn]] static void
 host_fail(const struct cs_host *host, const char *why)
 {
 	host->set->config.fail(host->set->config.host, host->engine.name, why);

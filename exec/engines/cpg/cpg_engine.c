@@ -28,7 +28,7 @@ cpg_out_of_memory(const struct cpg_engine *engine)
 	engine->ops->fail(engine->host, "no memory to apply an ordered message");
 }
 
-[[noreturn]] static void
+[[gnu::noreturn]] static void
 sink_no_memory(struct cpg_sink *sink)
 {
 	cpg_out_of_memory((const struct cpg_engine *) (const void *) sink);
