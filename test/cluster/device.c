@@ -19,8 +19,8 @@
 
 #include <corosync/client.h>
 #include <corosync/ipc/votequorum_wire.h>
+#include <corosync/util/units.h>
 
-#define MS_NS		UINT64_C(1000000)
 #define POLL_MS		100
 #define TURN_MS		10
 

@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include <corosync/ipc/link.h>
+#include <corosync/util/units.h>
 #include "exec/base/prng.h"
 #include "lib/client/private.h"
 #include "test/support/ipc_ask.h"
@@ -29,7 +30,6 @@
 #include "test/support/libcheck.h"
 #include "test/support/skip.h"
 
-#define MS_NS		UINT64_C(1000000)
 #define HELLO_SMALL	{ .magic = IPC_MAGIC, .version = IPC_VERSION, \
 	.to_daemon_bytes = IPC_RING_SMALL_BYTES, .to_client_bytes = IPC_RING_SMALL_BYTES }
 

@@ -11,14 +11,13 @@
 #include <time.h>
 
 #include <corosync/ipc/link.h>
+#include <corosync/util/units.h>
 #include "exec/ipc/internal.h"
 #include "lib/client/private.h"
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
 #include "test/support/libcheck.h"
-
-#define MS_NS		UINT64_C(1000000)
 
 /* The backlog of a client is above the limit for slowing down the ring, but below the maximum.  The
  * ring is slowed down for the grace time, and then the client is disconnected.  It still gets the

@@ -38,14 +38,14 @@ smaller() {			# HEADER CHANGES SED_SCRIPT
 # The sanitizer needs longer to prepare the shadow memory for a core's 20 MiB than the core needs
 # for its work.  So the core gets the smallest pools with which it works, and its largest message is
 # little larger than what the target submits.
-smaller exec/totem/limits.h 8 '/define TOTEM_POOL_BYTES/s/(24u \* /(1u * /
-	/define TOTEM_STORE_FRAMES_MAX/s/32768u/512u/
-	/define TOTEM_SEND_FRAMES_MAX/s/3072u/64u/
-	/define TOTEM_FORWARD_FRAMES_MAX/s/2048u/64u/
-	/define TOTEM_OUTPUT_MAX/s/8704u/1280u/
-	/define TOTEM_MESSAGE_BYTES_MAX/s/(1048576u /(65536u /
-	/define TOTEM_APP_QUEUE_BYTES/s/(4u \* 1024u /(512u /
-	/define TOTEM_SYNC_QUEUE_BYTES/s/(2u \* 1024u /(256u /'
+smaller exec/totem/limits.h 8 's/POOL_BYTES = 24 /POOL_BYTES = 1 /
+	s/STORE_FRAMES_MAX = 32768/STORE_FRAMES_MAX = 512/
+	s/SEND_FRAMES_MAX = 3072/SEND_FRAMES_MAX = 64/
+	s/FORWARD_FRAMES_MAX = 2048/FORWARD_FRAMES_MAX = 64/
+	s/OUTPUT_MAX = 8704/OUTPUT_MAX = 1280/
+	s/MESSAGE_BYTES_MAX = 1048576 /MESSAGE_BYTES_MAX = 65536 /
+	s/APP_QUEUE_BYTES = 4 \* 1024 /APP_QUEUE_BYTES = 512 /
+	s/SYNC_QUEUE_BYTES = 2 \* 1024 /SYNC_QUEUE_BYTES = 256 /'
 # With small hash tables a few groups and processes collide, and the check after each message is
 # fast.
 smaller exec/engines/cpg/cpg_state.h 2 's/\(define CPG_GROUP_BUCKETS\).*/\1 4u/

@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <corosync/util/units.h>
+
 #include "exec/base/prng.h"
 #include "exec/totem/totem.h"
 #include "exec/totem/wire/wire.h"
@@ -19,8 +21,6 @@
 #define FUZZ_PACKETS_MAX	16384u
 #define FUZZ_KEPT_PER_TYPE	32u
 #define FUZZ_OUTPUTS_MAX	200000u	/* for one input; more outputs mean an endless loop */
-#define MS_NS			UINT64_C(1000000)
-#define SEC_NS			UINT64_C(1000000000)
 
 /* Prints the failed expression and its place, and ends the process with a failure. */
 [[noreturn]] void fuzz_fail(const char *expression, const char *file, int line);

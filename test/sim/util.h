@@ -9,11 +9,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <corosync/util/units.h>
+
 #include "exec/base/prng.h"
 
-#define US_NS		UINT64_C(1000)
-#define MS_NS		UINT64_C(1000000)
-#define SEC_NS		UINT64_C(1000000000)
 #define NEVER		UINT64_MAX
 #define NONE		UINT32_MAX
 #define MILLION		UINT64_C(1000000)

@@ -9,12 +9,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/util/units.h>
 #include "exec/config/config.h"
 #include "exec/config/parse.h"
 #include "exec/config/schema.h"
 #include "test/support/libcheck.h"
 
-#define MS_NS	UINT64_C(1000000)
 #define LIST	"nodelist {\n node {\n ring0_addr: 10.0.0.1\n nodeid: 1\n }\n" \
 		" node {\n ring0_addr: 10.0.0.2\n nodeid: 2\n }\n}\n"
 

@@ -10,14 +10,13 @@
 #include <string.h>
 
 #include <corosync/util/text.h>
+#include <corosync/util/units.h>
 #include "exec/base/prng.h"
 #include "exec/config/config.h"
 #include "exec/config/sbd.h"
 #include "exec/config/text.h"
 #include "exec/config/value.h"
 #include "test/support/libcheck.h"
-
-#define MS_NS	UINT64_C(1000000)
 
 static struct config config;
 static struct config_reports reports;

@@ -3,6 +3,8 @@
  *
  * Tests what the kernel reports about peers, and sending when the kernel's buffer is full.
  */
+#include <corosync/util/units.h>
+
 #include "test/unit/test_net.h"
 
 #include <errno.h>
@@ -15,8 +17,6 @@
 #include <unistd.h>
 
 #include "exec/net/net_internal.h"
-
-#define SEC_NS		UINT64_C(1000000000)
 
 /* One of three peers has closed its port.  The kernel reports exactly this peer, and all frames for
  * the other peers arrive.  After the peer has started again, it receives frames as before. */

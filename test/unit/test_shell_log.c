@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/units.h>
+
 #include "exec/log/record_sites.h"
 #include "exec/ring/shell_internal.h"
 #include "test/support/libcheck.h"
-
-#define SEC_NS	UINT64_C(1000000000)
 
 static struct shell shell;
 static char log_text[4096];		/* all log lines since it was cleared */

@@ -13,10 +13,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/util/units.h>
+
 #include "exec/ring/shell_internal.h"
 #include "test/support/libcheck.h"
-
-#define SEC_NS	UINT64_C(1000000000)
 
 static struct shell shell;
 static uint64_t clock_ns;

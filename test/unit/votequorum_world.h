@@ -6,12 +6,12 @@
 #ifndef UNIT_VOTEQUORUM_WORLD_H
 #define UNIT_VOTEQUORUM_WORLD_H
 #include <corosync/corotypes.h>
+#include <corosync/util/units.h>
 
 #include "exec/vqsim/cluster.h"
 
 #define NODES_MAX	4u
 #define KEYS_MAX	(2u * NODES_MAX + 4u)
-#define SEC_NS		UINT64_C(1000000000)
 
 extern const struct cs_engine cs_engine_descriptor;
 

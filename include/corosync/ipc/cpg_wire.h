@@ -56,7 +56,7 @@ struct cpg_wire_reply {
 
 struct cpg_wire_open {
 	uint32_t flags;
-	uint32_t own_pid;		/* the caller's getpid(); 0: an older library */
+	uint32_t own_pid;		/* the caller's getpid() */
 };
 
 struct cpg_wire_opened {

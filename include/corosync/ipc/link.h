@@ -69,8 +69,8 @@ enum ipc_client_wish : uint32_t { IPC_ARMED = 1, IPC_RUNG = 2, IPC_ARMED_AT = 4 
 enum ipc_reply_wish : uint32_t { IPC_REPLY_ASLEEP = 0, IPC_REPLY_LOOKING = 1 };
 
 /* The client holds this lock while it writes a record, and the daemon while it gives back memory of
- * that ring.  The daemon never waits for it.  Older libraries leave the word at 0. */
-enum ipc_lock : uint32_t { IPC_LOCK_ABSENT = 0, IPC_LOCK_FREE = 1, IPC_LOCK_TAKEN = 2 };
+ * that ring.  The daemon never waits for it. */
+enum ipc_lock : uint32_t { IPC_LOCK_FREE = 1, IPC_LOCK_TAKEN = 2 };
 
 struct ipc_hello {
 	uint32_t magic, version;

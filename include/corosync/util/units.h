@@ -7,7 +7,7 @@
 #define COROSYNC_UTIL_UNITS_H
 #include <stdint.h>
 
-#define US_NS	UINT64_C(1000)
-#define MS_NS	UINT64_C(1000000)
-#define SEC_NS	UINT64_C(1000000000)
+constexpr uint64_t US_NS = 1'000;
+constexpr uint64_t MS_NS = 1'000'000;
+constexpr uint64_t SEC_NS = 1'000'000'000;
 #endif
