@@ -145,8 +145,11 @@ fi
 
 # --- the distribution's libraries, or files that look like them to the loader
 if case_needs "${compiler%% *}" "the tools with another library"; then
+	# They lack the functions that only ours have, so the tools must not need those to start.
+	own='client_ipc|service_(un)?load|ignore|(nodes|links)_get|patience|reload_config_force'
 	for library in cpg:4 cfg:7; do
-		echo 'int nothing(void); int nothing(void) { return 0; }' > "$dir/empty.c"
+		sed -n 's/^exports //p' "$top/test/unit/abi/${library%:*}.abi" | tr ' ' '\n' |
+		    grep -E -v "_($own)\$" | sed 's/.*/void &(void) {}/' > "$dir/empty.c"
 		${CC:-cc} -shared -fPIC -Wl,-soname,"lib${library%:*}.so.${library#*:}" \
 		    -o "$dir/lib${library%:*}.so.${library#*:}" "$dir/empty.c"
 	done
