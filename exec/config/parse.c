@@ -114,6 +114,7 @@ key_take(struct parser *p, char *text)
 {
 	struct config_event event = { .section = p->path, .line = p->line };
 	char *colon = strchr(text, ':'), *value;
+	const char *quote;
 	bool is_nameless;
 	int r;
 
@@ -127,6 +128,11 @@ key_take(struct parser *p, char *text)
 	r = is_nameless ? 0 : name_check(p, event.key, "key");
 	if (r < 0)
 		return r;
+	/* As part of the value, it would turn off a provider or the encryption without an error. */
+	quote = config_windows_quote(value);
+	if (quote != nullptr)
+		return fail(p, "the value of %s is in quotes with the byte 0x%02X, which is not "
+		    "UTF-8; delete the quotes", event.key, (unsigned char) *quote);
 	for (char *c = value; *c != '\0'; c++) {
 		if ((unsigned char) *c < ' ' && *c != '\t') {
 			*c = '?';

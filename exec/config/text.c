@@ -143,15 +143,40 @@ config_trim(char *text)
 	return text;
 }
 
+static size_t
+opening_quote_len(const char *text)
+{
+	for (size_t i = 0; i < sizeof quotes / sizeof quotes[0]; i++) {
+		if (strncmp(text, quotes[i], strlen(quotes[i])) == 0)
+			return strlen(quotes[i]);
+	}
+	return 0;
+}
+
+static bool
+is_windows_quote(char c)
+{
+	return (uint8_t) c >= 0x91 && (uint8_t) c <= 0x94;
+}
+
+const char *
+config_windows_quote(const char *value)
+{
+	const char *const comment = strchrnul(value, '#');
+	const char *at = value;
+
+	if (!is_windows_quote(value[0]) && opening_quote_len(value) == 0)
+		return nullptr;
+	while ((at = config_text_invalid(at)) != nullptr && !is_windows_quote(*at))
+		at++;
+	return at != nullptr && at < comment ? at : nullptr;
+}
+
 char *
 config_unquote(char *text)
 {
-	size_t len = strlen(text), first_len = 0, last_len;
+	size_t len = strlen(text), first_len = opening_quote_len(text), last_len;
 
-	for (size_t i = 0; first_len == 0 && i < sizeof quotes / sizeof quotes[0]; i++) {
-		if (strncmp(text, quotes[i], strlen(quotes[i])) == 0)
-			first_len = strlen(quotes[i]);
-	}
 	last_len = end_len(text, len, quotes, sizeof quotes / sizeof quotes[0]);
 	if (first_len == 0 || last_len == 0 || first_len + last_len > len)
 		return nullptr;

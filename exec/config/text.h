@@ -31,4 +31,6 @@ size_t config_blank_len(const char *text);
 char *config_trim(char *text);
 /* Cuts the quotes off, in place, if `text` begins and ends with one.  NULL: it does not. */
 char *config_unquote(char *text);
+/* Returns the first quote of Windows-1252 in a value that begins with a quote, or NULL. */
+const char *config_windows_quote(const char *value);
 #endif

@@ -83,10 +83,25 @@ tr '\n' '\r' <"$sample" >"$dir/returns-only"
 refused returns-only "end with CR only"
 echo >>"$dir/returns-only"
 refused returns-only "end with CR only"
-LC_ALL=C sed 's/version: 2/version: \o2232\o224/' "$sample" >"$dir/windows-quotes"
-refused windows-quotes "totem.version: the byte 0x93 is not UTF-8"
-timeout 20 "$corosync" -t --json -c "$dir/windows-quotes" >"$dir/out" 2>/dev/null
-check "JSON escapes these bytes as the tools do" grep -q -F '\\x932\\x94' "$dir/out"
+# Such quotes would turn these values into others, without an error of their own.
+for line in 'provider: <corosync_votequorum>' 'two_node: <1> # x' 'secauth: <on>' 'name: <a>' \
+    'cluster_name: "a>' 'cluster_name: <a"'; do
+	for marks in '\223\224' '\221\222'; do
+		case $line in
+		provider* | two_node*) printf 'quorum {\n%s\n}\n' "$line" ;;
+		name*) printf 'nodelist {\nnode {\n%s\n}\n}\n' "$line" ;;
+		*) printf 'totem {\n%s\n}\n' "$line" ;;
+		esac | LC_ALL=C tr '<>' "$marks" | cat "$sample" - >"$dir/windows-quotes"
+		refused windows-quotes "value of ${line%%:*} is in quotes with the byte 0x9[1-4]"
+	done
+done
+LC_ALL=C sed 's/version: 2/version: "2" # \o223/' "$sample" >"$dir/quote-in-comment"
+run "$dir/quote-in-comment"
+check "such a quote may stand in a comment" test "$status" = 0
+LC_ALL=C sed 's/version: 2/version: 2\o351/' "$sample" >"$dir/byte-in-number"
+refused byte-in-number "totem.version: the byte 0xE9 is not UTF-8"
+timeout 20 "$corosync" -t --json -c "$dir/byte-in-number" >"$dir/out" 2>/dev/null
+check "JSON escapes these bytes as the tools do" grep -q -F '2\\xE9' "$dir/out"
 LC_ALL=C sed 's/version:/ver\o240sion:/' "$sample" >"$dir/byte-in-name"
 refused byte-in-name "the byte 0xA0, which is not UTF-8"
 if case_needs iconv "files in UTF-16"; then

@@ -49,7 +49,8 @@ def _stopped_upgrade(options: Options, run: Run, files: dict[str, str], hosts: l
                      errors: Iterable[Failure]) -> str:
     """Starts no daemon, so an interrupted run leaves a cluster that the next one accepts."""
     say("Step: check that all nodes are stopped.")
-    obstacles = [f"{str(error).splitlines()[0]} That node may be running." for error in errors]
+    obstacles = [f"{str(error).splitlines()[0].rstrip('.')}. That node may be running."
+                 for error in errors]
     obstacles += [f"{host.name} is not stopped." for host, is_stopped in
                   zip(hosts, call_all(hosts, "upgrade_is_stopped")) if not is_stopped]
     if obstacles:
