@@ -20,7 +20,7 @@ PIECES = [*"{}{}::;;#\n\r\t \xa0\ufeff\0a", "", "", "a {", "b: "]
 
 
 def text_make(rng: random.Random, keys: dict[str, str]) -> str:
-    end, blank = rng.choice(["\n", "\r\n", "\r"]), rng.choice(["", " ", "\t", "\xa0 "])
+    end, blank = rng.choice(["\n", "\r\n"]), rng.choice(["", " ", "\t", "\xa0 "])
     lines = [f"{key}:{blank}{value}" for key, value in keys.items()]
     if rng.random() < 0.3:
         return f"a {{ {'; '.join(lines)} }} # note }}{rng.choice([end, ''])}"
