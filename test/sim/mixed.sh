@@ -50,7 +50,9 @@ case ${1-} in
 esac
 sweep vs 6 --nodes-max 5
 export SIM_QUORUM=progress
-sweep vc 20 --nodes-max 5
+# Seed 13 has the history of a known failure, which test/known.sh plays.
+sweep vc 12 --nodes-max 5
+(SIM_FIRST=14 && sweep vc 8 --nodes-max 5)
 export SIM_QUORUM=only
 sweep vc 10 --nodes-max 5 --seconds 15
 export SIM_QUORUM=progress SIM_WITNESS=yes
