@@ -21,7 +21,8 @@ for name in corosync corosync-cmapctl cpg.so libcmap.so; do
 	ok "$name has the stack protector" shows "$file" --dyn-syms __stack_chk_fail
 done
 if is_fortified; then
-	ok "corosync calls the checked functions" shows "$(real corosync)" --dyn-syms __snprintf_chk
+	ok "corosync calls the checked functions" shows "$(real corosync)" --dyn-syms \
+	    '__v?snprintf_chk'
 else
 	skip "corosync calls the checked functions" "_FORTIFY_SOURCE=3 does not suit CFLAGS."
 fi
