@@ -148,9 +148,12 @@ if case_needs "${compiler%% *}" "the tools with another library"; then
 	# They lack the functions that only ours have, so the tools must not need those to start.
 	own='client_ipc|service_(un)?load|ignore|(nodes|links)_get|patience|reload_config_force'
 	for library in cpg:4 cfg:7; do
-		sed -n 's/^exports //p' "$top/test/unit/abi/${library%:*}.abi" | tr ' ' '\n' |
+		abi=$top/test/unit/abi/${library%:*}.abi
+		sed -n 's/^version \(.*\)/\1 { global: *; };/p' "$abi" > "$dir/versions"
+		sed -n 's/^exports //p' "$abi" | tr ' ' '\n' |
 		    grep -E -v "_($own)\$" | sed 's/.*/void &(void) {}/' > "$dir/empty.c"
 		${CC:-cc} -shared -fPIC -Wl,-soname,"lib${library%:*}.so.${library#*:}" \
+		    -Wl,--version-script="$dir/versions" \
 		    -o "$dir/lib${library%:*}.so.${library#*:}" "$dir/empty.c"
 	done
 	for tool in cpgtool cfgtool; do
