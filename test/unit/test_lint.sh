@@ -79,6 +79,20 @@ planted_check()
 if case_needs clang-tidy-22 "planted bugs"; then
 	planted_check
 fi
+# The analyzer follows only the first rounds of a loop, and takes two members of a struct for
+# overlapping buffers.  These bugs are therefore left to GCC, whose warnings fail the build in CI.
+if [ "$(sed -n 's/^CC = //p' "$build/Makefile")" = gcc ]; then
+	MAKEFLAGS='' make -s -C "$build" -o Makefile lint-options > "$work/options" || exit 99
+	gcc @"$work/options" -O2 -x c -S -o /dev/null - > "$work/out" 2>&1 <<- 'END'
+		#include <string.h>
+		int a[1000];
+		void loop() { for (int i = 0; i <= 1000; i++) a[i] = i; }
+		void overlap() { memcpy(a, a + 2, 40); }
+	END
+	ok "gcc: a long loop passes the end of an array" \
+	    grep -q aggressive-loop-optimizations "$work/out" || failed=1
+	ok "gcc: the buffers of memcpy() overlap" grep -q 'restrict]' "$work/out" || failed=1
+fi
 finds clang-tidy-22 test/new.cc core.NullDereference << 'END'
 int f() { int *p = nullptr; return *p; }
 END
