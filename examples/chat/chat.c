@@ -175,18 +175,21 @@ read_input(struct chat *chat)
 static cs_error_t
 enter(struct chat *chat, const char *room)
 {
-	cpg_callbacks_t callbacks = { .cpg_deliver_fn = on_line, .cpg_confchg_fn = on_change };
+	cpg_model_v1_data_t model = {
+		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_line, .cpg_confchg_fn = on_change,
+		.flags = CPG_MODEL_V1_ALLOW_BYPASS,
+	};
 	unsigned int node_id;
 	cs_error_t error;
 
 	*chat = (struct chat) { .pid = (uint32_t) getpid() };
 	chat->room.length = (uint32_t) strlen(room);
 	memcpy(chat->room.value, room, chat->room.length);
-	while ((error = cpg_initialize(&chat->handle, &callbacks)) == CS_ERR_TRY_AGAIN && !stopped)
+	while ((error = cpg_model_initialize(&chat->handle, CPG_MODEL_V1,
+	    (cpg_model_data_t *) (void *) &model, chat)) == CS_ERR_TRY_AGAIN && !stopped)
 		pause_shortly();
 	if (error != CS_OK)
 		return error;
-	(void) cpg_context_set(chat->handle, chat);
 	error = cpg_local_get(chat->handle, &node_id);
 	if (error != CS_OK)
 		return error;

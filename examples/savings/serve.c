@@ -157,7 +157,8 @@ group_connect(struct server *server)
 {
 	cpg_model_v1_data_t model = {
 		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_view,
-		.cpg_totem_confchg_fn = on_ring, .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF,
+		.cpg_totem_confchg_fn = on_ring,
+		.flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF | CPG_MODEL_V1_ALLOW_BYPASS,
 	};
 	unsigned int node = 0;
 	int fd = -1;

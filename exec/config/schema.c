@@ -86,6 +86,7 @@ const struct config_key config_keys[] = {
 	MS("totem", "probe_interval", TIMING(probe_ns), CONFIG_UNSET, 1, RELOAD | COMMON),
 	COUNT("totem", "probe_count", TIMING(probe_count), CONFIG_UNSET, 1, 100, RELOAD | COMMON),
 	BOOL("totem", "bypass", ROOT(bypass), 1, RELOAD),
+	SILENT("totem", "bypass_allowed_groups", RELOAD),
 	SILENT("totem", "bypass_forbidden_groups", RELOAD),
 	CHOICE("totem", "transport", ROOT(transport), CONFIG_TRANSPORT_UDPU,
 	    "udpu|knet|none udp iba|rdma", SPLITS | COMMON | LOCKED),

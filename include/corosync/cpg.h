@@ -128,6 +128,10 @@ typedef struct {
 
 /* Call cpg_totem_confchg_fn once after each join, with the ring as it is then. */
 #define CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF 0x01
+/* Messages may be delivered while a node of the ring is unresponsive; see cpg_overview(3).  Without
+ * this flag, all delivery waits for that node while the handle is in a group, as with Corosync 3,
+ * whose library refuses the flag. */
+#define CPG_MODEL_V1_ALLOW_BYPASS 0x10000
 
 typedef struct {
 	cpg_model_t model;		/* CPG_MODEL_V1 */

@@ -13,6 +13,8 @@
 /* When so many percent of the ring to the daemon are in use, senders should wait. */
 #define FLOW_CONTROL_FILL	50u
 
+#define MODEL_FLAGS	(CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF | CPG_MODEL_V1_ALLOW_BYPASS)
+
 #define JOIN_TRIES		500u	/* for a membership that an instance of libsam inherits */
 #define JOIN_PAUSE_NS		10000000
 
@@ -127,6 +129,8 @@ say_open(struct cpg *cpg)
 		if ((cpg->model.flags & CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
 			open.flags |= CPG_WIRE_WANT_INITIAL;
 	}
+	if ((cpg->model.flags & CPG_MODEL_V1_ALLOW_BYPASS) != 0)
+		open.flags |= CPG_WIRE_ALLOW_BYPASS;
 	error = cpg_call(cpg, CPG_CALL_OPEN, &open, sizeof open, &opened, sizeof opened);
 	if (error != CS_OK)
 		return error;
@@ -193,7 +197,7 @@ cpg_model_initialize(cpg_handle_t *handle, cpg_model_t model, cpg_model_data_t *
 		return CS_ERR_INVALID_PARAM;
 	if (model_data != nullptr)
 		memcpy(&v1, model_data, sizeof v1);
-	if ((v1.flags & ~(unsigned int) CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
+	if ((v1.flags & ~(unsigned int) MODEL_FLAGS) != 0)
 		return CS_ERR_INVALID_PARAM;
 	return cpg_new(&v1, context, handle);
 }

@@ -22,7 +22,7 @@ from ._source import CONNECT_TIMEOUT as CONNECT_TIMEOUT
 from ._source import FIRST_PAUSE, LONGEST_PAUSE, Connection, Event, Inbox, Source
 from ._source import answer_time, deadline_from, time_left
 from ._worker import Job
-from .errors import CS_ERR_NO_SECTIONS, CS_ERR_TRY_AGAIN, CS_OK
+from .errors import CS_ERR_INVALID_PARAM, CS_ERR_NO_SECTIONS, CS_ERR_TRY_AGAIN, CS_OK
 from .errors import BadHandleError, NameTooLongError, TryAgainError, check
 from .quorum import Quorum, QuorumState
 
@@ -38,6 +38,7 @@ _SAFE = 3
 _ITERATE_ALL = 3
 _MODEL = 1
 _INITIAL_RING = 1
+_ALLOW_BYPASS = 0x10000
 
 _open: weakref.WeakSet[BaseGroup[Any]] = weakref.WeakSet()
 
@@ -136,6 +137,16 @@ def _callbacks(inbox: Inbox[Any], rings: bool) -> _native.CpgModel:
     return model
 
 
+def _initialize(handle: Any, model: _native.CpgModel) -> int:
+    """Connect and allow the bypass, unless the library refuses that, as Corosync 3's does."""
+    model.flags |= _ALLOW_BYPASS
+    error: int = _native.cpg.model_initialize(handle, _MODEL, ctypes.byref(model), None)
+    if error == CS_ERR_INVALID_PARAM:
+        model.flags &= ~_ALLOW_BYPASS
+        error = _native.cpg.model_initialize(handle, _MODEL, ctypes.byref(model), None)
+    return error
+
+
 class BaseGroup(Source[Event]):
     """What `Group` and `QuorumGroup` have in common."""
 
@@ -154,8 +165,7 @@ class BaseGroup(Source[Event]):
         self._group = _native.CpgName(len(raw), (ctypes.c_uint8 * _native.MAX_NAME_BYTES)(*raw))
         self._model = model
         cpg = _native.cpg
-        super().__init__(cpg, what, lambda handle: cpg.model_initialize(
-            handle, _MODEL, ctypes.byref(model), None), inbox, timeout)
+        super().__init__(cpg, what, lambda handle: _initialize(handle, model), inbox, timeout)
         node, atomic = ctypes.c_uint(), ctypes.c_uint32()
         self._open_step(lambda: cpg.local_get(self._handle, ctypes.byref(node)))
         self._check(cpg.max_atomic_msgsize_get(self._handle, ctypes.byref(atomic)))

@@ -59,6 +59,7 @@
 
 #include "exec/base/buf.h"
 #include "exec/base/prng.h"
+#include "test/support/bypassing.h"
 
 #define NODES_MAX		128u
 #define SIZE_MAX_BYTES		1048576u
@@ -531,8 +532,7 @@ connect_and_join(void)
 	(void) snprintf(group.value, sizeof group.value, "%s", options.group);
 	group.length = (uint32_t) strlen(group.value);
 	for (int i = 0; i < 3000; i++) {
-		error = cpg_model_initialize(&bench.handle, CPG_MODEL_V1,
-		    (cpg_model_data_t *) &model, nullptr);
+		error = bypassing_initialize(&bench.handle, model);
 		if (error == CS_OK)
 			break;
 		(void) poll(nullptr, 0, 10);

@@ -20,6 +20,8 @@
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
 
+#include "test/support/bypassing.h"
+
 #define PERIOD_MS	5
 #define DELAY_MS_MAX	50	/* a message that waited longer shows no service of now */
 
@@ -91,7 +93,7 @@ main(void)
 	struct iovec message = { .iov_base = &sent_ms, .iov_len = sizeof sent_ms };
 
 	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
-	PATIENTLY(cpg_model_initialize(&group, CPG_MODEL_V1, (cpg_model_data_t *) &model, nullptr));
+	PATIENTLY(bypassing_initialize(&group, model));
 	PATIENTLY(quorum_initialize(&quorum, &none, &type));
 	PATIENTLY(cpg_local_get(group, &node_id));
 	PATIENTLY(cpg_fd_get(group, &events.fd));

@@ -31,6 +31,7 @@
 
 #include "exec/base/buf.h"
 #include "exec/base/prng.h"
+#include "test/support/bypassing.h"
 
 #define SENDERS_MAX		256u
 #define HEAD_BYTES		24u
@@ -52,6 +53,7 @@ struct options {
 	const char *group;
 	bool events, safe, listen;
 	bool nul;			/* the length of the name includes its NUL */
+	bool stall;			/* It does not allow the bypass. */
 	double seconds;			/* 0: until a signal comes */
 	unsigned long size_min, size_max, rate, stop_count, members, progress_ms;
 };
@@ -392,8 +394,9 @@ connect_and_join(void)
 	name.length = (uint32_t) strlen(options.group) + options.nul;
 	memcpy(name.value, options.group, name.length);
 	do {
-		error = cpg_model_initialize(&load.handle, CPG_MODEL_V1,
-		    (cpg_model_data_t *) &model, nullptr);
+		error = options.stall ? cpg_model_initialize(&load.handle, CPG_MODEL_V1,
+		    (cpg_model_data_t *) &model, nullptr)
+		    : bypassing_initialize(&load.handle, model);
 		if (error != CS_OK)
 			(void) poll(nullptr, 0, 5);
 	} while (error != CS_OK && now_ms() < end_ms && !stopped);
@@ -509,6 +512,7 @@ options_read(int argc, char **argv)
 	static const struct option known[] = {
 		{ "group", required_argument, nullptr, 'g' },
 		{ "nul", no_argument, nullptr, '0' },
+		{ "stall", no_argument, nullptr, 'w' },
 		{ "events", no_argument, nullptr, 'e' },
 		{ "seconds", required_argument, nullptr, 't' },
 		{ "sizes", required_argument, nullptr, 's' },
@@ -526,6 +530,7 @@ options_read(int argc, char **argv)
 		switch (c) {
 		case 'g': options.group = optarg; break;
 		case '0': options.nul = true; break;
+		case 'w': options.stall = true; break;
 		case 'e': options.events = true; break;
 		case 't': options.seconds = (double) number(optarg, 86400, nullptr); break;
 		case 's': sizes_read(optarg); break;
@@ -541,7 +546,7 @@ options_read(int argc, char **argv)
 	if (optind < argc || strlen(options.group) + options.nul > CPG_MAX_NAME_LENGTH) {
 		fprintf(stderr, "usage: cpgload [--group NAME] [--events] [--seconds T] [--sizes "
 		    "MIN[-MAX]] [--rate N]\n               [--safe] [--listen] [--stop-on-count N] "
-		    "[--members N] [--progress MS] [--nul]\n");
+		    "[--members N] [--progress MS] [--nul] [--stall]\n");
 		exit(2);
 	}
 }

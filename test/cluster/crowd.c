@@ -18,6 +18,8 @@
 
 #include <corosync/cpg.h>
 
+#include "test/support/bypassing.h"
+
 #define TRIES		6000
 #define PAUSE_US	10000
 
@@ -72,14 +74,15 @@ on_change(cpg_handle_t, const struct cpg_name *, const struct cpg_address *,
 static void
 connect_one(int poller, size_t process, size_t index, cpg_handle_t *ret_cpg)
 {
-	cpg_callbacks_t callbacks = { on_message, on_change };
+	const cpg_model_v1_data_t callbacks = { .cpg_deliver_fn = on_message,
+	    .cpg_confchg_fn = on_change };
 	struct epoll_event event = { .events = EPOLLIN };
 	struct cpg_name name;
 	int fd;
 
 	name.length = (uint32_t) snprintf(name.value, sizeof name.value, "crowd.%d.%zu.%zu",
 	    (int) getppid(), process / members, index);
-	for (int i = 0; again(cpg_initialize(ret_cpg, &callbacks), "cpg_initialize", i); i++)
+	for (int i = 0; again(bypassing_initialize(ret_cpg, callbacks), "cpg_initialize", i); i++)
 		;
 	for (int i = 0; again(cpg_join(*ret_cpg, &name), "cpg_join", i); i++)
 		;

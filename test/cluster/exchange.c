@@ -19,6 +19,8 @@
 
 #include <corosync/util/hash.h>
 
+#include "test/support/bypassing.h"
+
 #define FILES		512u
 #define QUEUED_MAX	4096u
 
@@ -144,7 +146,8 @@ message_send(cpg_handle_t handle, enum kind kind)
 int
 main(void)
 {
-	cpg_callbacks_t callbacks = { on_deliver, on_change };
+	const cpg_model_v1_data_t calls = { .cpg_deliver_fn = on_deliver,
+	    .cpg_confchg_fn = on_change };
 	const struct cpg_name group = { 8, "exchange" };
 	struct pollfd events = { .events = POLLIN };
 	cs_error_t error = CS_ERR_TRY_AGAIN;
@@ -152,7 +155,7 @@ main(void)
 
 	(void) sigaction(SIGUSR1, &(struct sigaction) { .sa_handler = on_signal }, nullptr);
 	/* A daemon accepts clients only when its first ring is synchronised. */
-	for (int i = 0; i < 6000 && (error = cpg_initialize(&handle, &callbacks)) != CS_OK; i++)
+	for (int i = 0; i < 6000 && (error = bypassing_initialize(&handle, calls)) != CS_OK; i++)
 		(void) poll(nullptr, 0, 10);
 	require(error == CS_OK && cpg_local_get(handle, &own_node) == CS_OK
 	    && cpg_fd_get(handle, &events.fd) == CS_OK, "There is no daemon.");

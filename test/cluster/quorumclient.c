@@ -29,6 +29,8 @@
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 
+#include "test/support/bypassing.h"
+
 #define POLL_MS	1000
 
 static uint64_t group_ring, quorum_ring;	/* sequence numbers; the first is little-endian */
@@ -130,8 +132,7 @@ watch(void)
 
 	must("quorum_model_initialize", quorum_model_initialize(&quorum, QUORUM_MODEL_V1,
 	    (quorum_model_data_t *) &quorum_calls, &type, nullptr));
-	must("cpg_model_initialize", cpg_model_initialize(&cpg, CPG_MODEL_V1,
-	    (cpg_model_data_t *) &group_calls, nullptr));
+	must("cpg_model_initialize", bypassing_initialize(&cpg, group_calls));
 	must("quorum_fd_get", quorum_fd_get(quorum, &fds[0].fd));
 	must("cpg_fd_get", cpg_fd_get(cpg, &fds[1].fd));
 	must("quorum_trackstart", quorum_trackstart(quorum, CS_TRACK_CHANGES));

@@ -27,6 +27,8 @@
 #include <corosync/cpg.h>
 #include <corosync/sam.h>
 
+#include "test/support/bypassing.h"
+
 #define TURN_MS	50
 
 static volatile sig_atomic_t wish;
@@ -64,11 +66,12 @@ on_change(cpg_handle_t, const struct cpg_name *, const struct cpg_address *membe
 static bool
 join(const char *name, cpg_handle_t *ret_handle, int *ret_fd)
 {
-	cpg_callbacks_t callbacks = { on_message, on_change };
+	const cpg_model_v1_data_t callbacks = { .cpg_deliver_fn = on_message,
+	    .cpg_confchg_fn = on_change };
 	struct cpg_name group = { .length = (uint32_t) strlen(name) };
 
 	memcpy(group.value, name, group.length);
-	if (cpg_initialize(ret_handle, &callbacks) != CS_OK)
+	if (bypassing_initialize(ret_handle, callbacks) != CS_OK)
 		return false;
 	if (cpg_fd_get(*ret_handle, ret_fd) == CS_OK && cpg_join(*ret_handle, &group) == CS_OK)
 		return true;

@@ -135,9 +135,10 @@ case_key_only()
 # --- the bypass and large rings -------------------------------------------------------------------
 
 # Node 3 has the other version.  Nobody may see a change or miss a message during the command.
-undisturbed()		# VERSION COMMAND
+undisturbed()		# VERSION COMMAND [LINE_OF_TOTEM]
 {
-	local totem_extra=$long_silence load=(--members 3 --sizes 64-8192 "${bypass_load[@]}")
+	local totem_extra=$long_silence${3:+$3$'\n'}
+	local load=(--members 3 --sizes 64-8192 "${bypass_load[@]}")
 	cluster_new 3
 	nodes_start "$1" "$1" "$(other "$1")"
 	ok_soon "their clients meet" all_members_are 3
@@ -156,21 +157,20 @@ bypass_check()
 	ok "another one by an old and a new member" while_frozen 2 is_bypassed 2
 }
 
-# Only node 3 knows that this group forbids the bypass.
-proxmox_check()
+# Only node 3 knows that its old programs have not allowed the bypass.
+stall_check()
 {
-	spawn "$work/pmxcfs" 1 new test/cluster/cpgload --group pve_dcdb_v1 --nul --listen
-	ok_soon "the group of Proxmox gets a member on an old node" grep -q ready "$work/pmxcfs"
-	ok "the new node is not bypassed" while_frozen 3 stalls
+	ok "a new node with old programs is not bypassed" while_frozen 3 stalls
 	ok "nor is an old one" while_frozen 2 stalls
 }
 
 case_bypass()
 {
+	local allowed="bypass_allowed_groups: cpgload,quorum"
 	note "the bypass"
-	undisturbed old bypass_check
-	undisturbed new bypass_check
-	undisturbed old proxmox_check
+	undisturbed old bypass_check "$allowed"
+	undisturbed new bypass_check "$allowed"
+	undisturbed old stall_check
 }
 
 bridge_is() { path_has 1 "$1" 0 bridge "$2" && path_has "$1" 1 0 bridge "$2"; }	# END BRIDGE

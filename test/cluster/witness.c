@@ -24,6 +24,7 @@
 #include <corosync/quorum.h>
 
 #include "exec/base/prng.h"
+#include "test/support/bypassing.h"
 
 #define ASK_MS		5
 #define REPORT_US	500000
@@ -180,8 +181,7 @@ daemon_connect(void)
 	unsigned int node;
 	uint32_t type;
 
-	if (cpg_model_initialize(&cpg, CPG_MODEL_V1, (cpg_model_data_t *) &group_calls, nullptr)
-	    != CS_OK)
+	if (bypassing_initialize(&cpg, group_calls) != CS_OK)
 		return false;
 	if (quorum_model_initialize(&quorum, QUORUM_MODEL_V1, (quorum_model_data_t *) &quorum_calls,
 	    &type, nullptr) == CS_OK) {

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The fixtures that several tests share.
+EXTRA_DIST += test/support/bypassing.h
 EXTRA_DIST += test/support/libcheck.h test/support/cancel.h test/support/releases \
 	test/support/timed.bash test/support/compiler
 EXTRA_DIST += test/support/check.sh test/support/daemon.sh test/support/skip.h \

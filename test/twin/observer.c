@@ -28,6 +28,8 @@
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
 
+#include "test/support/bypassing.h"
+
 #define ASK_MS		250
 #define SEND_MS		500
 #define LOAD_MS		50
@@ -156,14 +158,14 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 static void *
 messages_run(void *unused)
 {
-	cpg_callbacks_t calls = { .cpg_deliver_fn = on_message };
+	const cpg_model_v1_data_t calls = { .cpg_deliver_fn = on_message };
 	static char text[1 << 20];
 	struct cpg_name name = {};
 	const struct iovec iov = { text, load_bytes > 0 ? MIN(load_bytes, sizeof text) : 8 };
 	unsigned int node = 0;
 	cpg_handle_t handle;
 
-	for (int tries = 0; is_absent(cpg_initialize(&handle, &calls), tries); tries++)
+	for (int tries = 0; is_absent(bypassing_initialize(&handle, calls), tries); tries++)
 		continue;
 	while (is_refused(cpg_local_get(handle, &node)))
 		continue;

@@ -158,12 +158,16 @@ name_make(const char *prefix, const struct group *group)
 static cs_error_t
 channel_open(struct group *group)
 {
-	cpg_callbacks_t callbacks = { on_message, on_members };
+	cpg_model_v1_data_t model = {
+		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_members,
+		.flags = CPG_MODEL_V1_ALLOW_BYPASS,
+	};
 	cs_error_t error;
 
 	patience_begin(PROGRAM);
 	(void) cpg_finalize(channel.cpg);
-	PATIENCE_RETRY(error, cpg_initialize(&channel.cpg, &callbacks));
+	PATIENCE_RETRY(error, cpg_model_initialize(&channel.cpg, CPG_MODEL_V1,
+	    (cpg_model_data_t *) &model, nullptr));
 	if (error != CS_OK)
 		channel.cpg = 0;
 	if (error == CS_OK)

@@ -17,12 +17,10 @@ cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t error
 	engine->ops->reply(engine->host, client->conn, &reply, sizeof reply);
 }
 
-int
-cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
-    size_t payload_len)
+static int
+ring_send(struct cpg_engine *engine, enum cs_guarantee guarantee,
+    const struct cpg_message *message, const void *payload, size_t payload_len)
 {
-	const bool safe = message->safe || (message->type == CPG_MESSAGE_JOIN
-	    && cpg_bypass_is_forbidden(engine, &message->name));
 	uint8_t head[CPG_MESSAGE_HEAD_BYTES_MAX];
 	struct iovec iov[2];
 
@@ -31,8 +29,15 @@ cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const voi
 		return -EAGAIN;
 	iov[0] = ipc_iov(head, cpg_message_encode(message, head, sizeof head));
 	iov[1] = ipc_iov(payload, payload_len);
-	return engine->ops->multicast(engine->host, safe ? CS_SAFE : CS_AGREED, iov,
-	    payload_len > 0 ? 2 : 1);
+	return engine->ops->multicast(engine->host, guarantee, iov, payload_len > 0 ? 2 : 1);
+}
+
+static int
+cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
+    size_t payload_len)
+{
+	return ring_send(engine, message->safe ? CS_SAFE : CS_AGREED, message, payload,
+	    payload_len);
 }
 
 /* --- local processes ----------------------------------------------------------------------- */
@@ -68,17 +73,19 @@ local_new(struct cpg_engine *engine, struct cpg_client *client,
 	do {
 		local->id = ++engine->last_id;
 	} while (local->id == 0 || cpg_local_find(engine, local->id) != nullptr);
+	local->pid = client->pid;
+	local->name = *name;
+	local->allows_bypass = (client->flags & CPG_WIRE_ALLOW_BYPASS) != 0;
 	message.id = local->id;
 	message.pid = client->pid;
-	if (cpg_send(engine, &message, nullptr, 0) < 0) {
+	if (ring_send(engine, cpg_bypass_join_guarantee(engine, local), &message, nullptr, 0) < 0) {
 		free(local);
 		return CS_ERR_TRY_AGAIN;
 	}
-	local->pid = client->pid;
-	local->name = *name;
 	local->state = CPG_JOINING;
 	local->client = client;
 	cpg_local_add(engine, local);
+	cpg_bypass_local_begin(engine, local);
 	cpg_lane_charge(engine, local);
 	client->local = local;
 	return CS_OK;
@@ -171,6 +178,7 @@ cpg_local_end(struct cpg_engine *engine, struct cpg_local *local)
 	struct cpg_client *client = local->client;
 
 	cs_assert(local->group == nullptr);
+	cpg_bypass_local_end(engine, local);
 	cpg_local_free(engine, local);
 	if (client == nullptr)
 		return;

@@ -17,8 +17,7 @@ sink_change(struct cpg_sink *sink, const struct cpg_change *change)
 	/* The sink is the engine's first member. */
 	struct cpg_engine *engine = (struct cpg_engine *) (void *) sink;
 
-	if (cpg_bypass_is_forbidden(engine, &change->group->name))
-		cpg_bypass_look(engine);
+	cpg_bypass_group_changed(engine, &change->group->name);
 	cpg_event_change(engine, change);
 }
 

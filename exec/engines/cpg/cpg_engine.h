@@ -73,6 +73,9 @@ struct cpg_local {
 	uint32_t depart_reason;
 	bool large_open;		/* of a large message some parts were ordered, not all */
 	bool large_void;		/* a process has joined since that first part */
+	bool allows_bypass;		/* by the flag of its handle */
+	bool objects;			/* neither that flag nor the configuration allows it */
+	TAILQ_ENTRY(cpg_local) objector_link;
 	struct cpg_client *client;	/* NULL: the connection has ended */
 	struct cpg_group *group;	/* NULL until the JOIN was ordered */
 	LIST_ENTRY(cpg_local) same_id, same_name;	/* in the engine's tables */
@@ -86,7 +89,7 @@ struct cpg_client {
 	struct cs_conn *conn;
 	uint32_t pid;			/* as groups know it */
 	uint32_t own_pid;		/* what its getpid() says; 0: it has not said yet */
-	uint32_t flags;			/* CPG_WIRE_WANT_... */
+	uint32_t flags;			/* of struct cpg_wire_open */
 	struct cpg_local *local;	/* NULL: in no group */
 	bool join_waits;		/* a join waits until the process has left its old group */
 	struct cpg_group_name join_name;
@@ -114,6 +117,7 @@ struct cpg_engine {
 	LIST_HEAD(, cpg_client) clients;
 	LIST_HEAD(, cpg_local) by_id[CPG_LOCAL_BUCKETS], by_name[CPG_LOCAL_BUCKETS];
 	size_t local_count;
+	TAILQ_HEAD(, cpg_local) objectors;	/* to the bypass; tools name the first */
 	uint32_t last_id;
 	uint32_t last_outside;		/* of the numbers that no process has */
 	size_t joinlist_index;		/* own processes that this round has already sent */
@@ -132,8 +136,6 @@ void cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t 
 void cpg_local_end(struct cpg_engine *engine, struct cpg_local *local);
 /* Send the DEPART messages and joins that had to wait. */
 void cpg_departures_flush(struct cpg_engine *engine);
-int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
-    size_t payload_len);
 
 /* cpg_local.c */
 struct cpg_local *cpg_local_find(const struct cpg_engine *engine, uint32_t id);
@@ -150,11 +152,14 @@ void cpg_lane_charge(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_lane_release(struct cpg_engine *engine, struct cpg_local *local);
 
 /* cpg_bypass.c */
-int cpg_bypass_begin(const struct cpg_engine *engine);	/* 0 or -errno */
+int cpg_bypass_begin(struct cpg_engine *engine);	/* 0 or -errno */
 void cpg_bypass_changed(void *instance, const struct cs_store_change *change);
-/* Whether a member of that group forbids the bypass. */
-bool cpg_bypass_is_forbidden(const struct cpg_engine *engine, const struct cpg_group_name *name);
-void cpg_bypass_look(const struct cpg_engine *engine);	/* Such a group has changed. */
+enum cs_guarantee cpg_bypass_join_guarantee(const struct cpg_engine *engine,
+    const struct cpg_local *local);
+/* The JOIN of the process was sent, or the process is about to be freed. */
+void cpg_bypass_local_begin(struct cpg_engine *engine, struct cpg_local *local);
+void cpg_bypass_local_end(struct cpg_engine *engine, struct cpg_local *local);
+void cpg_bypass_group_changed(const struct cpg_engine *engine, const struct cpg_group_name *name);
 
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */

@@ -273,10 +273,14 @@ keys_open(const struct replica *replica, struct joining *joining)
 static cs_error_t
 group_join(const struct replica *replica, struct joining *joining)
 {
-	cpg_callbacks_t cpg_callbacks = { on_message, on_members };
+	cpg_model_v1_data_t model = {
+		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_members,
+		.flags = CPG_MODEL_V1_ALLOW_BYPASS,
+	};
 	quorum_callbacks_t quorum_callbacks = { on_quorum };
 	uint32_t type;
-	cs_error_t error = cpg_initialize(&joining->cpg, &cpg_callbacks);
+	cs_error_t error = cpg_model_initialize(&joining->cpg, CPG_MODEL_V1,
+	    (cpg_model_data_t *) &model, nullptr);
 
 	if (error == CS_OK)
 		error = keys_open(replica, joining);

@@ -172,11 +172,16 @@ operator_may_connect(struct operator *operator)
 static void
 operator_serve(struct operator *operator)
 {
-	cpg_callbacks_t callbacks = { on_message, on_members };
+	cpg_model_v1_data_t model = {
+		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_members,
+		.flags = CPG_MODEL_V1_ALLOW_BYPASS,
+	};
 	cpg_handle_t cpg;
 	int fd;
 
-	if (!operator_may_connect(operator) || cpg_initialize(&cpg, &callbacks) != CS_OK)
+	if (!operator_may_connect(operator)
+	    || cpg_model_initialize(&cpg, CPG_MODEL_V1, (cpg_model_data_t *) &model, nullptr)
+	    != CS_OK)
 		return;
 	if (cpg_fd_get(cpg, &fd) == CS_OK && cpg_join(cpg, &operator->group) == CS_OK)
 		while (operator_wait(operator, fd, -1)

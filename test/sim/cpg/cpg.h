@@ -205,6 +205,9 @@ bool patience_ask(struct sim *sim, uint32_t host, uint32_t seconds);	/* in a pro
 /* spare.c */
 void spare_configure(struct cpg_node *node);
 void spare_check(struct cpg_node *node);
+/* Whether that process of program.c does not allow the bypass.  Only SIM_STALL=yes has such. */
+bool spare_process_stalls(uint32_t pid);
+cs_error_t spare_initialize(cpg_handle_t *ret_handle, cpg_callbacks_t callbacks, bool stalls);
 /* quorum.c */
 bool quorum_has_files(const struct sim *sim);	/* whether the files change */
 /* Returns whether this run is about quorum alone, because SIM_QUORUM=only is set.  Then there are

@@ -146,7 +146,7 @@ guard_connect(struct guard *guard)
 	cpg_model_v1_data_t group_model = {
 		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message,
 		.cpg_confchg_fn = on_view, .cpg_totem_confchg_fn = on_ring,
-		.flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF,
+		.flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF | CPG_MODEL_V1_ALLOW_BYPASS,
 	};
 	quorum_model_v1_data_t quorum_model = {
 		.model = QUORUM_MODEL_V1, .quorum_notify_fn = on_quorum,

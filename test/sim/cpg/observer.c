@@ -153,7 +153,7 @@ listener_life(struct client *client)
 	CONNECT(client, quorum_initialize(&quorum, &quorum_calls, &type));
 	CONNECT(client, quorum_trackstart(quorum, CS_TRACK_CHANGES | CS_TRACK_CURRENT));
 	CONNECT(client, votequorum_initialize(&votes, nullptr));
-	CONNECT(client, cpg_initialize(&group, &group_calls));
+	CONNECT(client, spare_initialize(&group, group_calls, /* stalls= */ false));
 	listen_to(client, quorum, votes, group);
 	(void) cpg_finalize(group);
 	(void) votequorum_finalize(votes);

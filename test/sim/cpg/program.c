@@ -373,7 +373,7 @@ program_double(struct client *client, cpg_handle_t handle, bool second)
 	cpg_handle_t other = handle;
 	cs_error_t error;
 
-	if (second && cpg_initialize(&other, nullptr) != CS_OK)
+	if (second && spare_initialize(&other, (cpg_callbacks_t) {}, /* stalls= */ false) != CS_OK)
 		return;
 	error = cpg_join(other, &name);
 	/* If the daemon has closed the connection meanwhile, this is no second join any more. */
@@ -615,11 +615,13 @@ static cs_error_t
 program_open(struct client *client, cpg_handle_t *ret_handle)
 {
 	cpg_callbacks_t callbacks = { .cpg_deliver_fn = on_deliver, .cpg_confchg_fn = on_confchg };
-	cs_error_t error = cpg_initialize(ret_handle, &callbacks);
+	const bool stalls = spare_process_stalls(client->pid);
+	cs_error_t error = spare_initialize(ret_handle, callbacks, stalls);
 
 	while (error != CS_OK && !client->killed) {
 		link_wait(client, dice(&client->sim->prng, 1, 50) * MS_NS);
-		error = client->killed ? CS_ERR_LIBRARY : cpg_initialize(ret_handle, &callbacks);
+		error = client->killed ? CS_ERR_LIBRARY
+		    : spare_initialize(ret_handle, callbacks, stalls);
 	}
 	return error;
 }

@@ -2,10 +2,13 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Configures the bypass, and checks C19: a ring does not go on without a member that its quorum
- * needs, while a forbidding group has a member, or against the key.  New messages need the token,
- * so the check counts its visits.  A ring may finish the rotations in which it learns the reason.
+ * needs, while a forbidding group has a member, beside a process that has not allowed it, or
+ * against the key.  New messages need the token, so the check counts its visits.  A ring may finish
+ * the rotations in which it learns the reason.
  */
 #include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "exec/config/config.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
@@ -31,19 +34,65 @@ spare_configure(struct cpg_node *node)
 		    "stonith-ng, g0 dlm:controld");
 }
 
+bool
+spare_process_stalls(uint32_t pid)
+{
+	static int is_wished = -1;
+
+	if (is_wished < 0) {
+		const char *value = getenv("SIM_STALL");
+
+		is_wished = value != nullptr && strcmp(value, "yes") == 0;
+	}
+	return is_wished && trace_mix(79, pid) % 8 == 0;
+}
+
+cs_error_t
+spare_initialize(cpg_handle_t *ret_handle, cpg_callbacks_t callbacks, bool stalls)
+{
+	cpg_model_v1_data_t model = {
+		.model = CPG_MODEL_V1, .cpg_deliver_fn = callbacks.cpg_deliver_fn,
+		.cpg_confchg_fn = callbacks.cpg_confchg_fn, .flags = CPG_MODEL_V1_ALLOW_BYPASS,
+	};
+
+	return stalls ? cpg_initialize(ret_handle, &callbacks) : cpg_model_initialize(ret_handle,
+	    CPG_MODEL_V1, (cpg_model_data_t *) (void *) &model, nullptr);
+}
+
 /* The daemon knows of a leave or a death before the trace does. */
+static bool
+is_member(const struct cpg_node *node, const struct session *session, uint32_t group)
+{
+	return session->seen_join && !session->leave_called && !session->cut
+	    && trace_present(node->sim, session, node->host->index, group);
+}
+
+static bool
+process_objects(const struct cpg_node *node, uint32_t out)
+{
+	const struct trace *trace = &cpg_of(node->sim)->trace;
+
+	for (size_t i = 0; i < trace->session_count; i++) {
+		const struct session *session = &trace->session[i];
+
+		if (!spare_process_stalls(session->pid)
+		    || !is_member(node, session, session->group))
+			continue;
+		/* Its node may have lost the token that carried both its JOIN and its refusal. */
+		if (session->node != out || !EXCUSED("C19 a bypassed node has not been heard"))
+			return true;
+	}
+	return false;
+}
+
 static bool
 group_forbids(const struct cpg_node *node)
 {
 	const struct cpg_sim *cpg = cpg_of(node->sim);
 
-	for (size_t i = 0; i < cpg->trace.session_count && first_group_forbids(node->sim); i++) {
-		const struct session *session = &cpg->trace.session[i];
-
-		if (session->seen_join && !session->leave_called && !session->cut
-		    && trace_present(node->sim, session, node->host->index, 0))
+	for (size_t i = 0; i < cpg->trace.session_count && first_group_forbids(node->sim); i++)
+		if (is_member(node, &cpg->trace.session[i], 0))
 			return true;
-	}
 	return false;
 }
 
@@ -95,6 +144,7 @@ spare_check(struct cpg_node *node)
 	CHECKED("C19 a bypass is allowed");
 	why = !node->sim->sick.bypass ? "the key forbids that"
 	    : group_forbids(node) ? "a group forbids that"
+	    : process_objects(node, out) ? "a process has not allowed that"
 	    : quorum_needs(node, out) ? "quorum needs it" : nullptr;
 	node->spare.visits = why == nullptr ? 0 : node->spare.visits + 1;
 	if (node->spare.visits > 0 && node->spare.visits <= VISITS_MAX)

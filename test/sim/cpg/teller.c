@@ -211,6 +211,7 @@ teller_connect(struct teller *teller)
 	const struct cpg_name group = { .length = 7, .value = "savings" };
 	cpg_model_v1_data_t model = {
 		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_view,
+		.flags = CPG_MODEL_V1_ALLOW_BYPASS,
 	};
 	cs_error_t error = cpg_model_initialize(&teller->handle, CPG_MODEL_V1,
 	    (cpg_model_data_t *) (void *) &model, teller);

@@ -112,7 +112,8 @@ member_life(struct client *client)
 
 	cs_assert(quorum_initialize(&quorum, &(quorum_callbacks_t) { on_quorum }, &type) == CS_OK);
 	cs_assert(quorum_trackstart(quorum, CS_TRACK_CHANGES | CS_TRACK_CURRENT) == CS_OK);
-	cs_assert(cpg_initialize(&group, &calls) == CS_OK && cpg_join(group, &name) == CS_OK);
+	cs_assert(spare_initialize(&group, calls, /* stalls= */ false) == CS_OK);
+	cs_assert(cpg_join(group, &name) == CS_OK);
 	while (cpg_dispatch(group, CS_DISPATCH_ALL) == CS_OK
 	    && quorum_dispatch(quorum, CS_DISPATCH_ALL) == CS_OK) {
 		if (scene.sends && scene.sim->now_ns >= next_ns) {
