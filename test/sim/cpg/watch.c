@@ -217,6 +217,9 @@ service_settle(struct service *service)
 		service->relieved_ns = now_ns;
 	flow.relieved_ns = now_ns - service->relieved_ns;
 	flow.still_ns = watch_still(service, nullptr, &flow.still_pid);
+	/* That time begins with the daemon's last run before it slowed the ring. */
+	if (flow.still_ns > now_ns - service->slowed_ns)
+		flow.still_ns = now_ns - service->slowed_ns;
 	if (flow.slowed || !flow.nothing_waits || flow.counted_bytes > 0)
 		trace_event(sim, &(struct cpg_event) { .at_ns = sim->now_ns, .kind = CPG_FLOW,
 		    .session = NONE, .message = NONE, .node = service->node->host->node_id,
