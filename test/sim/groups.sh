@@ -7,6 +7,7 @@ set -eu
 . "$(dirname "$0")/half.sh"
 vc=${SIM_VC:-test/sim/vc}
 sweep "$vc" "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-max 9 --jobs 2
+SIM_STALL=yes sweep "$vc" "${SIM_FIRST:-1}" 8 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
 SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
 # Seed 88 has the history of a known failure, which test/known.sh plays.
