@@ -28,6 +28,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, carrier, cluster  # noqa: E402
 from corosync_setup.agent import debs, libraries, obstacles, store  # noqa: E402
 from corosync_setup.agent import switch as agent  # noqa: E402
+from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.common.programs import must  # noqa: E402
 from corosync_setup.common.protocol import SURVEY_MARK  # noqa: E402
 from corosync_setup.common.sides import HOME, OTHER, OURS, THEIRS  # noqa: E402
@@ -38,11 +39,12 @@ from corosync_setup.switch import command as switch, survey as switch_checks  # 
 from corosync_setup.switch.obstacles import of_pacemaker  # noqa: E402
 
 VERSIONS = {OURS: "3.99+1-1", THEIRS: "3.1.7-1"}
+KEYS = "quorum.provider (str) = corosync_votequorum\n" + "".join(
+    f"nodelist.node.{n}.nodeid (u32) = {n}\nnodelist.node.{n}.name (str) = n{n}\n"
+    for n in (1, 2, 3))
+UNUSED_WATCHDOG = "note: resources.watchdog_device is not used: sbd"
 CONSTANTS = {
-    "switch_keys": "quorum.provider (str) = corosync_votequorum\n" + "".join(
-        f"nodelist.node.{n}.nodeid (u32) = {n}\nnodelist.node.{n}.name (str) = n{n}\n"
-        for n in (1, 2, 3)),
-    "switch_test": "", "switch_draft": None, "switch_resume": None,
+    "switch_draft": None, "switch_resume": None,
     "survey": None, "switch_has": None, "switch_silence": 5500,
     "switch_collect": None, "maintenance_managed": []}
 
@@ -55,7 +57,10 @@ class Node:
     """Answers as an agent does, and asserts what would harm a real cluster."""
 
     def __init__(self, world, number, side):
-        self.world, self.id, self.name, self.text = world, number, f"n{number}", ""
+        self.world, self.id, self.name = world, number, f"n{number}"
+        self.text, self.keys = "quorum {\nprovider: corosync_votequorum\n}\n", KEYS
+        self.key = "aa" if side == OURS else None
+        self.remarks, self.feeds, self.quitting, self.of_group_zero = "", False, [], []
         self.running = self.installed = side
         self.is_up = self.manages = self.has_score = True
         self.is_stored = self.is_diverted = False
@@ -87,6 +92,27 @@ class Node:
         return {"journal": self.journal, "running": self.running, "boot": self.boot,
                 "version": VERSIONS[self.installed], "obstacles": [], "too_old": self.too_old,
                 "has_daemon": bool(self.running), "back_obstacles": self.back_obstacles}
+
+    def keys_do(self):
+        return self.keys
+
+    def test_do(self, side):
+        return self.remarks
+
+    def feeds_do(self, device):
+        return self.feeds
+
+    def key_read_do(self, path):
+        return self.key
+
+    def key_write_do(self, path, key):
+        self.key = key
+
+    def clients_quitting_do(self):
+        return self.quitting
+
+    def clients_of_group_zero_do(self, written):
+        return self.of_group_zero
 
     def unmanaged_do(self, units):
         return self.unmanaged()
@@ -134,6 +160,8 @@ class Node:
     def restart_do(self, side, units):
         assert self.journal and self.is_diverted
         assert self.world.maintenance == "true" or not self.world.managers
+        assert side == THEIRS or "totem." in self.keys or (
+            self.key and all(node.key == self.key for node in self.world.nodes)), "It has no key."
         self.running = side
 
     def start_do(self, units):
@@ -196,11 +224,11 @@ class World:
         return ({node.id: node for node in self.nodes if node.is_up},
                 {node.id: Unreachable("It is off.") for node in self.nodes if not node.is_up})
 
-    def switch(self, side, faults=(), dry=False):
+    def switch(self, side, faults=(), dry=False, accepted=()):
         self.faults, self.count = dict(faults), itertools.count()
         self.was_whole = self.was_whole if self.nodes[0].journal else all(
             len(node.peers()) == 3 for node in self.nodes)
-        options = Options(back=side == THEIRS, version="1", user=None,
+        options = Options(back=side == THEIRS, version="1", user=None, accepted=accepted,
                           connect=lambda name: self.nodes[0])
         with patch.multiple("time", sleep=self.sleep, monotonic=lambda: self.now), \
                 patch.multiple(switch_checks, reach_all=self.reach, _given=lambda options: {}), \
@@ -358,6 +386,68 @@ class Steps(unittest.TestCase):
         world = World(THEIRS)
         self.assertNotIn("failed", world.switch(OURS, dry=True))
         self.assertTrue(world.is_on(THEIRS) and not world.nodes[0].is_stored)
+        self.assertIsNone(world.nodes[0].key)
+
+    def refusal_check(self, world, goal, text, check=None):
+        """The refusal comes before any change, and only that check overrides it."""
+        keys = [node.key for node in world.nodes]
+        others = [each for each in Check if each != check]
+        self.assertRegex(world.switch(goal, accepted=others), f"(?s){text}.*Nothing was changed")
+        self.assertEqual([(node.key, node.is_stored) for node in world.nodes],
+                         [(key, False) for key in keys])
+        if check:
+            self.assertIn("All nodes run", world.switch(goal, accepted=[check]))
+
+    def test_key_is_checked_or_distributed(self):
+        for line, *keys in itertools.product(("", "secauth (str) = on", "secauth (str) = off"),
+                                             *[(None, "aa", "bb")] * 3):
+            world, present = World(THEIRS), set(keys) - {None}
+            for node, key in zip(world.nodes, keys):
+                node.key, node.keys = key, KEYS + f"totem.{line}\n" * bool(line)
+            if "off" not in line and len(present) > 1:
+                self.refusal_check(world, OURS, "The keys of n. and n. differ")
+            elif "= on" in line and None in keys:
+                self.refusal_check(world, OURS, "The key file is missing")
+            else:
+                self.assertIn("All nodes run", world.switch(OURS))
+                after = [node.key for node in world.nodes]
+                self.assertEqual(after, keys if line else [*present, after[0]][:1] * 3)
+
+    def test_way_back_warns_that_encryption_ends(self):
+        for version, warns in ("3.1.7-1", True), ("3.2.0-1", False):
+            world = World(OURS)
+            with patch.dict(VERSIONS, {THEIRS: version}):
+                self.assertIn("All nodes run", world.switch(THEIRS))
+            self.assertEqual("does not encrypt" in world.output.getvalue(), warns)
+
+    def test_provider_that_the_daemons_read_differently(self):
+        for goal, name in itertools.product(OTHER, (None, "corosync_ykd", "none", "testquorum")):
+            world = World(OTHER[goal])
+            world.nodes[2].text = f"quorum {{\nprovider: {name}\n}}\n" * bool(name)
+            if name in (None, "corosync_ykd"):
+                self.refusal_check(world, goal, "ours uses votequorum", Check.CHANGED_PROVIDER)
+            else:
+                self.refusal_check(world, goal, "does not start with the quorum provider")
+
+    def test_watchdog_is_neither_lost_nor_armed_by_surprise(self):
+        for device, was_fed, is_fed in itertools.product(("off", "/run/dog"), *[(True, False)] * 2):
+            world = World(THEIRS)
+            node = world.nodes[1]
+            node.keys += f"resources.watchdog_device (str) = {device}\n"
+            node.feeds, node.remarks = was_fed, "" if is_fed else UNUSED_WATCHDOG
+            if device == "off" or was_fed == is_fed:
+                self.assertIn("All nodes run", world.switch(OURS))
+            else:
+                self.refusal_check(world, OURS, "n2 would lose" if was_fed else "/run/dog on n2",
+                                   Check.WATCHDOG_DEVICE)
+
+    def test_programs_that_would_end_or_be_locked_out(self):
+        world = World(THEIRS)
+        world.nodes[1].of_group_zero = ["'shop'"]
+        self.refusal_check(world, OURS, "n2: 'shop' is admitted only", Check.GROUP_ZERO)
+        world = World(OURS)
+        world.nodes[1].quitting = world.nodes[1].of_group_zero = ["'shop'"]
+        self.refusal_check(world, THEIRS, "'shop' on n2 has SAM's", Check.QUITTING_PROGRAM)
 
 
 class Programs(unittest.TestCase):

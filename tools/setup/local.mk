@@ -22,6 +22,7 @@ dist_setupmodules_DATA = \
 	tools/setup/corosync_setup/judge.py \
 	tools/setup/corosync_setup/main.py \
 	tools/setup/corosync_setup/network.py \
+	tools/setup/corosync_setup/new_defaults.py \
 	tools/setup/corosync_setup/options.py \
 	tools/setup/corosync_setup/past.py \
 	tools/setup/corosync_setup/paths.py \
@@ -38,6 +39,7 @@ dist_setupmodules_DATA = \
 setupagentdir = $(setupmodulesdir)/agent
 dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/__init__.py \
+	tools/setup/corosync_setup/agent/clients.py \
 	tools/setup/corosync_setup/agent/core.py \
 	tools/setup/corosync_setup/agent/debs.py \
 	tools/setup/corosync_setup/agent/drbd.py \
@@ -49,6 +51,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/maintenance.py \
 	tools/setup/corosync_setup/agent/node_state.py \
 	tools/setup/corosync_setup/agent/obstacles.py \
+	tools/setup/corosync_setup/agent/old_defaults.py \
 	tools/setup/corosync_setup/agent/pacemaker.py \
 	tools/setup/corosync_setup/agent/pacemaker_key.py \
 	tools/setup/corosync_setup/agent/past.py \
@@ -149,6 +152,7 @@ setupswitchdir = $(setupmodulesdir)/switch
 dist_setupswitch_DATA = \
 	tools/setup/corosync_setup/switch/__init__.py \
 	tools/setup/corosync_setup/switch/command.py \
+	tools/setup/corosync_setup/switch/defaults.py \
 	tools/setup/corosync_setup/switch/maintenance.py \
 	tools/setup/corosync_setup/switch/obstacles.py \
 	tools/setup/corosync_setup/switch/packages.py \

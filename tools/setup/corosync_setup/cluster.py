@@ -9,7 +9,7 @@ import re
 import secrets
 import socket
 from contextlib import suppress
-from typing import Collection, Iterable, Mapping
+from typing import Callable, Collection, Iterable, Mapping
 
 from . import Failure
 from .common import probe
@@ -307,9 +307,11 @@ def pair_note(file: Settings) -> None:
         "switch or sbd with a disk: corosync-setup set quorum.two_node=1")
 
 
-def equal_check(files: list[Settings]) -> None:
+def equal_check(files: list[Settings],
+                difference: Callable[[Settings, Settings], str | None] = Settings.difference
+                ) -> None:
     for file in files:
-        if key := files[0].difference(file):
+        if key := difference(files[0], file):
             choice = " --from NODE" * (file.version == files[0].version)
             raise Refusal(Check.DIFFERENT_FILES,
                           f"The files of {files[0].host.name} and {file.host.name} differ in "

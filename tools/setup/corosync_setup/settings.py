@@ -14,6 +14,7 @@ from . import Failure, fallback
 from .addresses import NUMERIC, Addresses, End
 from .common import probe
 from .common.checks import Check, Refusal
+from .common.constants import SEALING_KEYS, VOTEQUORUM
 from .common.edit import COMMENT, ONE_PER_LINE, Text
 from .common.remarks import Remarks
 from .fallback import WITNESS_NODES_MAX
@@ -25,6 +26,7 @@ OFF = {"", "none", "off", "no", "0", "false"}
 OWN_KEYS = re.compile(r"totem\.(nodeid|keyfile|interface\.\d+\.bindnetaddr)")
 FREE_KEYS = re.compile(r"totem\.(netmtu|knet_mtu|link_mode|rrp_mode|bypass\w*|ip_dscp|udp_offload|"
                        r"iba_service_level|socket_buffer|interface\.\d+\.knet_link_priority)")
+LOOPBACK = re.compile(r"127\.[0-9.]+|::1|localhost")
 WITNESS, WITNESS_ID = "quorum.witness", "quorum.witness_id"
 WITNESS_PREFERRED, WITNESS_TIMEOUT = "quorum.witness_preferred", "quorum.witness_timeout"
 WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
@@ -57,6 +59,11 @@ def _number(keys: dict[str, str], key: str, default: str = "") -> int:
     if not (value.isdecimal() or default):
         raise Failure(f"The configuration needs a number in {key}, not {value!r}.")
     return int(value if value.isdecimal() else default)
+
+
+def _difference(ours: dict[str, str], theirs: dict[str, str], is_strict: bool) -> str | None:
+    return next((key for key in {**ours, **theirs} if ours.get(key) != theirs.get(key)
+                 and (is_strict or not FREE_KEYS.fullmatch(key))), None)
 
 
 def without_two_node_comment(text: str) -> str:
@@ -128,6 +135,8 @@ class Settings:
                 self.keys[key] = value
         self.nodes = [nodes[number] for number in sorted(nodes)] or [*members]
         self.has_list = bool(nodes)
+        # Version 0.6.0 does not tell this, and encrypts only if the file says so.
+        self.encrypts_by_default: bool = self.said.get("encryption", {}).get("is_on", False)
 
     @classmethod
     def first(cls, host: Host, name: str, nodes: list[Node], two_node: bool) -> Settings:
@@ -194,9 +203,20 @@ class Settings:
 
     def difference(self, other: Settings, is_strict: bool = False) -> str | None:
         """Returns the name of a key that differs.  Strictly, also one that may differ."""
-        ours, theirs = self.flat(), other.flat()
-        return next((key for key in {**ours, **theirs} if ours.get(key) != theirs.get(key)
-                     and (is_strict or not FREE_KEYS.fullmatch(key))), None)
+        return _difference(self.flat(), other.flat(), is_strict)
+
+    def _meaning(self) -> dict[str, str]:
+        keys = self.flat()
+        if not self.is_encrypted:
+            keys.update(dict.fromkeys(SEALING_KEYS, "none"))
+        return {**keys, "quorum.provider": VOTEQUORUM if self.has_provider else "none"}
+
+    def start_difference(self, other: Settings) -> str | None:
+        """Like difference(), but a default of one version equals the same value in the file.
+
+        Such nodes form one cluster during an upgrade, although they cannot reload.
+        """
+        return _difference(self._meaning(), other._meaning(), is_strict=False)
 
     def place(self, key: str) -> str:
         """Names the line of a key for a message.  The line itself could hold a secret."""
@@ -243,7 +263,9 @@ class Settings:
 
     @property
     def has_provider(self) -> bool:
-        return self.keys.get("quorum.provider") == "corosync_votequorum"
+        """The daemon prints the provider in effect.  Version 0.6.0 starts even without votes."""
+        has_votes = self.has_list or self.is_on("quorum.expected_votes")
+        return has_votes and self.keys.get("quorum.provider", "").lower() == VOTEQUORUM
 
     @property
     def votes(self) -> dict[int, int]:
@@ -302,7 +324,14 @@ class Settings:
                 and [node.addresses for node in self.nodes] == [{0: "127.0.0.1"}])
 
     @property
+    def names_encryption(self) -> bool:
+        """Whether the file turns it on or off."""
+        return any(self.keys.get(key) for key in SEALING_KEYS)
+
+    @property
     def is_encrypted(self) -> bool:
+        if not self.names_encryption:
+            return self.encrypts_by_default
         named = [self.keys.get(f"totem.crypto_{key}", "").lower() for key in ("cipher", "hash")]
         secauth = self.keys.get("totem.secauth", "no").lower() not in OFF
         return bool(set(named) - OFF) or (secauth and "" in named)
@@ -343,7 +372,9 @@ class Settings:
         meant = tuple(f"{key}." for key in [*changes, "totem.config_version"])
         wrong = [key for key, _ in self.all.items() ^ result.all.items()
                  if not f"{key}.".startswith(meant) and not key.endswith(".subsys")]
-        wrong += [key for key, value in changes.items() if (key in result.all) == (value is None)]
+        # The daemon prints the default of the provider, and nothing for "none".
+        wrong += [key for key, value in changes.items()
+                  if (key in result.all) == (value is None) and key != "quorum.provider"]
         if wrong:
             raise Failure(f"The daemon would not read {wrong[0]} as it is meant. Change "
                           f"{self.place(wrong[0])} by hand, and run 'corosync-setup sync'.")

@@ -31,8 +31,8 @@ Requests = Mapping[str, Callable[..., Any]]
 
 
 @contextmanager
-def _trial(text: str, **environment: str
-           ) -> Iterator[tuple[Path, Callable[..., subprocess.CompletedProcess[str]]]]:
+def trial(text: str, **environment: str
+          ) -> Iterator[tuple[Path, Callable[..., subprocess.CompletedProcess[str]]]]:
     """Gives a text to the daemon.  The host may not have the secret key yet, so it gets another."""
     with tempfile.TemporaryDirectory() as directory:
         file, key = Path(directory, "corosync.conf"), Path(directory, "authkey")
@@ -79,6 +79,13 @@ def _without_trial(said: dict[str, Any], file: Path) -> dict[str, Any]:
         for each in said["reports"] if f"{file.parent}/authkey" not in each["text"]]}
 
 
+def _needs_no_key(said: dict[str, Any], file: Path) -> bool:
+    """On loopback, the default is to encrypt only if the usual key file exists."""
+    encryption = said.get("encryption", {})
+    return bool(said.get("on_loopback") and encryption["is_default"]
+                and encryption["key_file"] == f"{file.parent}/authkey")
+
+
 def _places_here(places: Places) -> Places:
     """The host may have an installation with another prefix than the command's machine."""
     if not os.path.exists(f"{places.programs}/corosync"):
@@ -89,7 +96,7 @@ def _places_here(places: Places) -> Places:
     return places
 
 
-def _daemon_uid() -> int:
+def daemon_uid() -> int:
     """Returns the user of the running daemon, or else that of its unit."""
     unit = dict(re.findall(r"(\w+)=(.+)", command(
         "systemctl", "show", "--property=MainPID,User", "corosync").stdout))
@@ -111,7 +118,7 @@ def _key_owner(file: Path) -> Owner | None:
     old = owner_of(file)
     if not old or old.uid in (0, os.geteuid()):
         return old
-    return old._replace(uid=_daemon_uid())
+    return old._replace(uid=daemon_uid())
 
 
 def proxmox_refuse() -> None:
@@ -179,21 +186,25 @@ class Agent:
                 "active": service("is-active", "corosync"),
                 "enabled": service("is-enabled", "corosync")}
 
-    def parse(self, text: str) -> str:
-        keys = self.check(text)
+    def parse(self, text: str, program: str = "corosync") -> str:
+        keys = self.check(text, program)
         return keys + _ids_of_names(keys)
 
-    def check(self, text: str, **environment: str) -> str:
+    def check(self, text: str, program: str = "corosync", **environment: str) -> str:
         """Returns the daemon's JSON object in one line, and then the keys."""
-        with _trial(text, **environment) as (file, run):
-            done = run("corosync", "--json", "--print", "-c", str(file))
+        with trial(text, **environment) as (file, run):
+            done = run(program, "--json", "--print", "-c", str(file))
         if done.returncode != 0 and (named := _key_file_taken(text)):
-            return f"{self.check(named[0], **environment)}totem.keyfile (str) = {named[1]}\n"
+            keys = self.check(named[0], program, **environment)
+            return f"{keys}totem.keyfile (str) = {named[1]}\n"
         if done.returncode != 0:
             raise Refusal(Check.INVALID_SETTING, "The daemon does not accept the configuration:\n"
                           + done.stderr.replace(f"{file.parent}/", "").strip())
-        return re.sub(r"^\{.*", lambda line: json.dumps(_without_trial(json.loads(line[0]), file)),
-                      done.stdout)
+        line, _, keys = done.stdout.partition("\n")
+        said = _without_trial(json.loads(line), file)
+        if _needs_no_key(said, file) and not os.path.exists(self.directory / "authkey"):
+            said["encryption"]["is_on"] = False
+        return f"{json.dumps(said)}\n{keys}"
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
         text_write(self.file_before, before, mode)

@@ -12,6 +12,8 @@ from ..common.programs import command, must
 from ..common.sides import OTHER, OURS, THEIRS, side_of
 
 CACHE = Path("/var/cache/apt/archives")
+# With this, the packages leave the check of new defaults to the command.
+CHECKED = {"COROSYNC_NEW_DEFAULTS": "yes"}
 # The administrator may delete these, or tell dpkg to leave them out.
 OPTIONAL = re.compile(r"/(etc|var|usr/share/(doc|doc-base|info|lintian|locale|man))/")
 

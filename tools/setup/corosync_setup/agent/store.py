@@ -12,6 +12,7 @@ import json
 import os
 import re
 import shutil
+import tempfile
 from contextlib import suppress
 from pathlib import Path
 from subprocess import CompletedProcess
@@ -25,6 +26,7 @@ from . import debs
 from .files import file_write, text_read
 
 SOURCE = "etc/apt/sources.list.d/corosync-switch.list"
+KEY = "etc/corosync/authkey"
 KEPT = "etc/apt/apt.conf.d/50corosync-switch"
 PROGRAMS = "bin", "lib", "sbin", "usr/bin", "usr/lib", "usr/libexec", "usr/sbin"
 
@@ -35,7 +37,8 @@ def _content(path: Path) -> bytes | str | None:
 
 def _dpkg(*words: str) -> None:
     """The scripts of the packages cannot restart a service while systemctl is offline."""
-    must("env", "SYSTEMD_OFFLINE=1", "DEBIAN_FRONTEND=noninteractive", "dpkg", *words)
+    must("env", "SYSTEMD_OFFLINE=1", "DEBIAN_FRONTEND=noninteractive",
+         *map("=".join, debs.CHECKED.items()), "dpkg", *words)
 
 
 class Store:
@@ -91,11 +94,18 @@ class Store:
         return dict(map(debs.identity, (self.top / side).glob("*.deb")))
 
     def daemon_run(self, side: str, name: str, *words: str) -> CompletedProcess[str]:
-        """Runs a program of a side without installing it."""
+        """Runs a program of a side without installing it.
+
+        A host that lacks the key file gets it only after all checks, so these use another one.
+        """
         trees = [self.top / name / "files" for name in (side, "needed")]
         libraries = [str(path) for tree in trees for path in tree.glob("**/lib/*-linux-*")]
-        return command(str(trees[0] / "usr/sbin" / name), *words,
-                       LD_LIBRARY_PATH=":".join(libraries))
+        needs_key = side == OURS and not os.path.lexists(self.root / KEY)
+        with tempfile.NamedTemporaryFile(buffering=0) as key:
+            key.write(os.urandom(256))
+            return command(str(trees[0] / "usr/sbin" / name), *words,
+                           LD_LIBRARY_PATH=":".join(libraries),
+                           **{"COROSYNC_TOTEM_AUTHKEY_FILE": key.name} if needs_key else {})
 
     def daemon_ask(self, side: str, option: str) -> tuple[str, str]:
         """Lets the daemon of a side read the configuration and the key."""

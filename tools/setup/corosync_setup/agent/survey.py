@@ -132,8 +132,10 @@ class Survey:
         self.tell("test", 0 if has_judged and not is_garbled else UNREADABLE, text)
         said, copy = remarks.Remarks.read(text), None
         if said and (said.changes or not said.starts):
-            copy = loaded.read(self.run(*PID.split()).stdout.strip(), said.changes,
-                               self.agent.parse)
+            pid = self.run(*PID.split()).stdout.strip()
+            # After an installation, the running daemon may have other defaults than the program.
+            copy = loaded.read(pid, said.changes,
+                               lambda text: self.agent.parse(text, f"/proc/{pid}/exe"))
         self.tell("loaded", 0, json.dumps(copy))
 
     def forecast(self) -> None:

@@ -25,6 +25,7 @@ from .store import Store
 
 START_PATIENCE_S = 15
 DELAY_PATIENCE_S = 90
+PMXCFS, PMXCFS_WAIT_S = "pve-cluster.service", 10
 STARTING = ["start-pre"], ["start"]
 OWN_STEPS = "corosync.service", "sbd.service", PACEMAKER
 REPLICA_PREFIX = "replica:"
@@ -126,15 +127,27 @@ def _back_obstacles() -> list[str]:
     return reasons
 
 
-def _view() -> dict[str, Any]:
+def _view(agent: Agent) -> dict[str, Any]:
+    """Without a quorum provider, the tool of Corosync 3 lists no members."""
     text = command("corosync-quorumtool", "-s", "-i").stdout
+    members = [*map(int, re.findall(r"^ *([1-9]\d*) ", text, re.M))]
+    if "Not configured" in text:
+        members = agent.joined()
     return {"quorate": bool(re.search(r"^Quorate: +Yes", text, re.M)),
             "votes": sum(map(int, re.findall(r"^Total votes: +(\d+)", text, re.M))),
-            "members": sorted(map(int, re.findall(r"^ *([1-9]\d*) ", text, re.M)))}
+            "members": sorted(members)}
 
 
 def _daemon_read(name: str) -> str:
     return read(Path("/proc", *show("corosync", "MainPID"), name))
+
+
+def _feeds(device: str) -> bool:
+    """Whether the running daemon has opened this watchdog."""
+    with suppress(OSError):
+        return any(os.path.realpath(each) == os.path.realpath(device)
+                   for each in Path(f"/proc/{_daemon_pid()}/fd").iterdir())
+    return False
 
 
 def _has_unit() -> bool:
@@ -178,11 +191,12 @@ def _daemon_stop() -> None:
               lambda: [f"It still runs as process {pid}."] * (_daemon_pid() == pid))
 
 
-def _daemon_start() -> bool:
+def _daemon_start(awaited: list[str]) -> bool:
     """Steps of the unit may delay the start, and their time does not count against the daemon."""
-    patience_s = START_PATIENCE_S
+    patience_s = START_PATIENCE_S + PMXCFS_WAIT_S * bool(awaited)
     # Our unit starts a failed daemon again, and may have done so with the old files.
-    with Popen(["systemctl", "restart", "corosync"], stdin=DEVNULL, stdout=DEVNULL) as job:
+    with Popen(["systemctl", "restart", "corosync", *awaited], stdin=DEVNULL, stdout=DEVNULL
+               ) as job:
         for _ in range(DELAY_PATIENCE_S):
             with suppress(TimeoutExpired):
                 return job.wait(1) == 0
@@ -261,9 +275,11 @@ class Switcher:
         command("systemctl", "reset-failed", "--", "corosync", *units)
         _daemon_stop()
         self.store.place(files)
-        if not _daemon_start():
+        # Our daemon waits for pmxcfs, which can connect only with the new libraries.
+        awaited = [PMXCFS] * (side == OURS and PMXCFS in units)
+        if not _daemon_start(awaited):
             raise Failure("corosync does not start. 'journalctl -u corosync' shows the reason.")
-        if units := [unit for unit in units if unit != PACEMAKER]:
+        if units := [unit for unit in units if unit not in (PACEMAKER, *awaited)]:
             must("systemctl", "--no-block", "restart", "--", *units)
 
     def start(self, units: list[str]) -> None:
@@ -316,7 +332,8 @@ def requests(agent: Agent) -> Requests:
         "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
         "silence": lambda: json.loads(remarks.ask(
             functools.partial(store.daemon_run, OURS), str(agent.file)))["silence_ms"],
-        "starting": node.starting, "has": shutil.which, "clients": _clients, "view": _view,
+        "starting": node.starting, "has": shutil.which, "clients": _clients,
+        "view": lambda: _view(agent), "feeds": _feeds,
         "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
         "start": node.start, "replace": node.replace, "verify": node.verify,
         "resume": store.resume, "unmanaged": _unmanaged}

@@ -6,14 +6,17 @@ import base64
 import os
 import shutil
 import tempfile
+from contextlib import contextmanager
 from pathlib import Path
+from typing import Any, Iterator
 
 from .. import Failure
 from ..common.checks import Check, Refusal
 from ..common.programs import command_within, must
 from ..common.sides import OURS, side_of
-from . import debs, obstacles, versions
+from . import debs, obstacles, old_defaults, versions
 from .core import Agent, Requests, proxmox_refuse
+from .files import text_read
 from .store import Store
 
 # dpkg is never cut short.  Its scripts restart nothing while systemctl is offline.
@@ -23,13 +26,15 @@ ALL_STOPPED = {"COROSYNC_ALL_NODES_STOPPED": "yes"}
 
 
 class Upgrader:
-    def __init__(self) -> None:
+    def __init__(self, agent: Agent) -> None:
+        self.agent = agent
+        self.texts: tuple[str, str] | None = None       # corosync.conf, and its replacement
         self.words: list[str] = []
 
     def _apt(self, *options: str, **environment: str) -> None:
         done = command_within(None, "apt-get", "--yes", "--no-remove", "--no-install-recommends",
                               *options, "--option=Dpkg::Options::=--force-confold", *self.words,
-                              **QUIET, **environment)
+                              **QUIET, **debs.CHECKED, **environment)
         if done.returncode != 0:
             raise Failure("apt cannot install the packages:\n"
                           + (done.stdout + done.stderr).strip())
@@ -60,11 +65,44 @@ class Upgrader:
         return version, any(present[name] != (version, "ii") for name in offered) or (
             os.path.exists(program) and os.readlink(program).endswith(" (deleted)"))
 
+    def defaults(self) -> dict[str, Any] | None:
+        """Returns None unless the node has a file, and a daemon with the old defaults."""
+        program, text = versions.with_old_defaults(), text_read(self.agent.file)
+        if not program or text is None:
+            return None
+        found = old_defaults.look(program, text, old_defaults.engines())
+        old_defaults.key_check(program, self.agent.file)
+        if found["changes"]:
+            self.texts = text, found["text"]
+        return found
+
+    @contextmanager
+    def _defaults_written(self) -> Iterator[None]:
+        """The file comes first, so that the new daemon never starts without it, also after a boot.
+
+        The old daemon refuses to reload another provider.  So its file returns if it stays.
+        """
+        if not self.texts:
+            yield
+            return
+        old, new = self.texts
+        if text_read(self.agent.file) != old:
+            raise Failure("corosync.conf has changed since the command checked it.")
+        mode, before = self.agent.file.stat().st_mode & 0o7777, text_read(self.agent.file_before)
+        try:
+            self.agent.text_write(new, mode, old)
+            yield
+        except Failure:
+            if versions.has_old_defaults("corosync"):
+                self.agent.text_write(old, mode, before)
+            raise
+
     def install(self, all_are_stopped: bool = False) -> None:
         """After a power failure within dpkg, apt demands that dpkg first completes what it can."""
         if any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
             command_within(None, "dpkg", "--force-confold", "--configure", "--pending", **QUIET)
-        self._apt(**ALL_STOPPED if all_are_stopped else {})
+        with self._defaults_written():
+            self._apt(**ALL_STOPPED if all_are_stopped else {})
         must("systemctl", "daemon-reload")
         Store(Path("/")).upgraded(self.given)
 
@@ -80,7 +118,8 @@ def requests(agent: Agent) -> Requests:
         proxmox_refuse()
         return agent.take()
 
-    node = Upgrader()
+    node = Upgrader(agent)
     return {"upgrade_begin": begin, "upgrade_too_old": versions.too_old,
             "upgrade_is_stopped": lambda: _is_stopped(agent),
-            "upgrade_plan": node.plan, "upgrade_install": node.install}
+            "upgrade_plan": node.plan, "upgrade_defaults": node.defaults,
+            "upgrade_install": node.install}

@@ -4,17 +4,20 @@
 
 A node gets its packages while the old daemon runs, and then restarts.  So a failed installation
 takes no node out of the cluster.  A version before 0.6.0 is replaced only in a stopped cluster.
+
+Versions before 0.7.0 have other defaults.  Each node's file gets them as keys just before its
+installation, so that old and new daemons agree.
 """
 import re
 import socket
 from pathlib import Path
-from typing import Iterable
+from typing import Any, Iterable
 
-from .. import Failure
+from .. import Failure, new_defaults
 from ..cluster import Cluster, node_names
-from ..common.checks import old_version_refusal
+from ..common.checks import Check, Refusal, old_version_refusal
 from ..common.edit import Text
-from ..host import Host, call_all
+from ..host import Host, Unreachable, call_all
 from ..options import Commands, Options
 from ..reach import reach_all
 from ..run import Run, say
@@ -23,6 +26,7 @@ from ..switch.packages import directory_read
 from . import restart
 
 RELOAD_LIBRARIES = "Restart your own programs, so that they load the new libraries."
+NEVER_BYPASSED = {"stonith-ng", "dlm:controld"}
 
 
 def _too_old(hosts: list[Host]) -> list[str]:
@@ -45,6 +49,60 @@ def _nodes_written(local: Host) -> list[Node]:
             for position, keys in enumerate(written, 1) if keys]
 
 
+class OldDefaults:
+    """The hosts that leave a version before 0.7.0.  The checks come before any change."""
+
+    def __init__(self, options: Options, run: Run, hosts: Iterable[Host]) -> None:
+        self.options, self.run = options, run
+        self.found: dict[Host, dict[str, Any]] = {}
+        obstacles = []
+        for host in hosts:
+            try:
+                if found := host.call("upgrade_defaults"):
+                    self.found[host] = found
+            except Unreachable:
+                raise
+            except Failure as error:
+                obstacles.append(str(error))
+        if obstacles:
+            raise Refusal(Check.UPGRADE_OBSTACLE, "\n".join([*obstacles, "Nothing was changed."]))
+        new_defaults.watchdog_check(options, {
+            host: found["watchdog"] for host, found in self.found.items() if found["watchdog"]})
+        new_defaults.group_zero_check(
+            options, {host: host.call("clients_of_group_zero") for host in self.found},
+            "Then run: " + options.line("sync", "--from", "NODE"))
+        run.advice += [*self._file_advice(), *self._bypass_advice()]
+
+    def _file_advice(self) -> Iterable[str]:
+        keys = {key for found in self.found.values() for key in found["changes"]}
+        line = self.options.line
+        if "totem.crypto_cipher" in keys:
+            yield ("The cluster still runs without encryption, and its files now say so. To "
+                   "encrypt without an outage, run: "
+                   + line("set", "totem.crypto_cipher=aes256", "totem.crypto_hash=sha256"))
+        if "quorum.provider" in keys:
+            yield ("Each partition still has quorum, and the files now say 'provider: none'. To "
+                   "move to votequorum, stop all nodes, write 'provider: corosync_votequorum' on "
+                   "each, and start them again. Without a node list, also write expected_votes.")
+
+    def _bypass_advice(self) -> Iterable[str]:
+        groups = {group.removesuffix("\\x00") for seen in call_all([*self.found], "switch_groups")
+                  for group, _ in seen}
+        if groups and groups.isdisjoint(NEVER_BYPASSED):
+            yield ("Messages now wait for a silent node until it is excluded, unless all programs "
+                   "allow the bypass. totem.bypass_allowed_groups allows it for their groups.")
+
+    def install(self, hosts: list[Host], all_are_stopped: bool = False) -> None:
+        """One request writes the file and installs, so an interruption cannot come between."""
+        edited = [host for host in hosts if host in self.found and self.found[host]["changes"]]
+        for host in edited:
+            keys = ", ".join(map("=".join, self.found[host]["changes"].items()))
+            self.run.step(f"write {keys} into corosync.conf", [host])
+        self.run.do("install the packages", hosts, ("upgrade_install", all_are_stopped))
+        for host in [] if self.run.dry else edited:
+            host.text = self.found[host]["text"]
+
+
 def _stopped_upgrade(options: Options, run: Run, files: dict[str, str], hosts: list[Host],
                      errors: Iterable[Failure]) -> str:
     """Starts no daemon, so an interrupted run leaves a cluster that the next one accepts."""
@@ -57,8 +115,9 @@ def _stopped_upgrade(options: Options, run: Run, files: dict[str, str], hosts: l
         raise old_version_refusal([*_too_old(hosts), *obstacles])
     say("Step: check the packages.")
     plans = [host.call("upgrade_plan", files) for host in hosts]
+    defaults = OldDefaults(options, run, hosts)
     try:
-        run.do("install the packages", hosts, ("upgrade_install", True))
+        defaults.install(hosts, all_are_stopped=True)
     except Failure as error:
         raise Failure(f"{error}\nStart no node until this command has succeeded.") from None
     call_all([] if run.dry else hosts, "restart_check")
@@ -69,12 +128,13 @@ def _stopped_upgrade(options: Options, run: Run, files: dict[str, str], hosts: l
 
 def _rolling_upgrade(options: Options, run: Run, files: dict[str, str], cluster: Cluster) -> str:
     def install(host: Host) -> None:
-        run.do("install the packages", [host], ("upgrade_install",))
+        defaults.install([host])
         host.call("restart_check")
 
     say("Step: check the packages.")
     plans = {number: host.call("upgrade_plan", files) for number, host in cluster.hosts.items()}
     behind = {number: cluster.hosts[number] for number in plans if plans[number][1]}
+    defaults = OldDefaults(options, run, behind.values())
     running = cluster.members()
     if chosen := {number: host for number, host in behind.items() if number in running}:
         restart.roll(cluster, run, chosen, lambda left: ["upgrade", options.directory], install)
@@ -83,6 +143,7 @@ def _rolling_upgrade(options: Options, run: Run, files: dict[str, str], cluster:
     if cluster.absent:
         raise Failure(f"{node_names(cluster.absent)} could not be upgraded. Run the command again "
                       "later.")
+    run.advice += new_defaults.sbd_advice(cluster.found.values() if defaults.found else ())
     run.advice += [RELOAD_LIBRARIES] * bool(behind)
     return f"All nodes have {next(iter(plans.values()))[0]}."
 

@@ -97,6 +97,13 @@ class Check(Enum):
     SBD_DISK = OVERRIDABLE, JOIN, "A starting node cannot read the disk of sbd."
     SBD_WITHOUT_PACEMAKER = OVERRIDABLE, {"switch"}, (
         "Diskless sbd would start on a node whose Pacemaker is stopped.")
+    QUITTING_PROGRAM = OVERRIDABLE, {"restart", "switch", "upgrade"}, (
+        "A program with SAM's policy QUORUM_QUIT would end.")
+    GROUP_ZERO = OVERRIDABLE, {"switch", "upgrade"}, (
+        "A client that was admitted only for its group 0 could not connect again.")
+    WATCHDOG_DEVICE = OVERRIDABLE, {"switch", "upgrade"}, (
+        "Only one of the two daemons would feed resources.watchdog_device.")
+    CHANGED_PROVIDER = OVERRIDABLE, {"switch"}, "Only one of the two daemons would use votequorum."
 
     UNREACHABLE_MEMBER = FINAL, ALL - {"init", "switch", "sync"}, (
         "ssh does not reach a member that stays.")
@@ -138,6 +145,8 @@ class Check(Enum):
     WITNESS_STORAGE = FINAL, {"add", "remove", "witness"}, (
         "The nodes do not share the storage of a new witness.")
     DOWNGRADE = FINAL, {"upgrade"}, "A node has newer packages."
+    UPGRADE_OBSTACLE = FINAL, {"upgrade"}, (
+        "The new daemon would refuse a file or a key, or could not keep its meaning.")
     SWITCH_OBSTACLE = FINAL, {"switch"}, "A node, a file or a service would not survive the switch."
 
     def __init__(self, is_overridable: bool, commands: set[str], refuses: str) -> None:

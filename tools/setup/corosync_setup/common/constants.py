@@ -8,3 +8,5 @@ REPLICA_TOOL = "corosync-replicatool"
 SILENCE_KEYS = "stats.silences."
 UIDGID = "uidgid.d"
 STATE_DIRECTORY = "/var/lib/corosync"       # unless system.state_dir names another
+VOTEQUORUM = "corosync_votequorum"
+SEALING_KEYS = "totem.secauth", "totem.crypto_cipher", "totem.crypto_hash"

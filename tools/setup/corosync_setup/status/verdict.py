@@ -338,7 +338,7 @@ class Verdict:
                                  + self.line("start", *stopped))
         if is_used and self.file and not self.file.has_provider:
             self.problems.append("corosync.conf has no quorum provider, which Pacemaker needs. "
-                                 "Check the spelling of 'provider: corosync_votequorum'.")
+                                 "Write 'provider: corosync_votequorum' in the section quorum.")
         self._maintenance_check([each for each in facts.values() if each.runs])
         members = {number: each for number, each in facts.items() if number in self.view.members}
         if self.file and self.file.has_witness:

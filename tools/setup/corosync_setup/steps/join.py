@@ -55,8 +55,7 @@ def renaming_text(renamed: str) -> str:
 
 def no_provider_text(file: Settings) -> str:
     return (f"The file of {file.host.name} has no quorum provider, so Pacemaker would run no "
-            "resource. Check the spelling of 'provider: corosync_votequorum' in the section "
-            "quorum.")
+            "resource. Write 'provider: corosync_votequorum' in the section quorum.")
 
 
 def lacks_fence_device(state: Picture, number: int, name: str, managers: list[Host]) -> bool:
@@ -137,7 +136,7 @@ class Join(Step):
         has_copy = loaded is not self.files[peer]
         if has_copy and not file.difference(loaded):
             return
-        equal_check([self.files[peer], file])
+        equal_check([self.files[peer], file], Settings.start_difference)
         renaming_check(plan, loaded, file)
         for key in (key for key in pending if pending[key] == "together"):
             raise Refusal(Check.FULL_STOP,
@@ -236,7 +235,7 @@ class Join(Step):
                     name = self.hosts[number].name
                     raise Failure(f"{name} runs outside the cluster, with other settings than "
                                   f"its file. Run: {plan.cluster.options.line('restart', name)}")
-        equal_check([self.files[number] for number in joining])
+        equal_check([self.files[number] for number in joining], Settings.start_difference)
         if joining or any(not before.machines[number].manages for number in self.managers):
             # A reload may have passed a new name to the daemons, but never to Pacemaker.
             _renamings_refuse(plan, renamings(plan.state.pacemaker_names, self.file))

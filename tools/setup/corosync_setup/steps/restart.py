@@ -16,6 +16,11 @@ from .leave import MAYBE_FENCED, Leave
 from .plan import RECOVERY_S, Plan
 
 
+def quitting_text(host: Host, program: str) -> str:
+    return (f"{program} on {host.name} has SAM's policy QUORUM_QUIT, so it ends with the daemon. "
+            "Stop it first, or start it again afterwards.")
+
+
 class Restart(Join):
     def __init__(self, plan: Plan, number: int, host: Host) -> None:
         super().__init__(plan, {number: host})
@@ -41,6 +46,8 @@ class Restart(Join):
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
         for number in self.hosts:
             found += plan.workload.restart_dangers(number)
+        found += [Danger("quitting program", quitting_text(self.host, program),
+                         Check.QUITTING_PROGRAM) for program in self.host.call("clients_quitting")]
         if missing and is_alone:
             found.append(Danger("restart that fences", f"Pacemaker runs only on {self.host.name}, "
                                 f"and would fence {missing} at its start.", Check.STARTUP_FENCING))

@@ -248,6 +248,8 @@ def _cluster_switch(options: Options, run: Run, local: Host, side: str) -> str:
         return f"All nodes run {TITLES[side]} already."
     else:
         journal = survey.check()
+        if survey.key:
+            run.key_write(survey.files, survey.key)
     _store(options, run, survey.all, resumes=bool(survey.journal))
     work = Switch(run, survey, journal)
     try:

@@ -11,8 +11,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from .. import Failure
-from ..cluster import dangers_check, keys_read, survey
+from .. import Failure, new_defaults
+from ..cluster import dangers_check, survey
 from ..common.checks import Check, Refusal, old_version_refusal, offer
 from ..common.cib import transient_attributes
 from ..common.fencing import Fencing
@@ -26,12 +26,14 @@ from ..reach import reach_all
 from ..run import Run, names, say
 from ..services import pacemaker
 from ..services import units
-from ..settings import WITNESS, Settings
-from . import maintenance
+from ..settings import LOOPBACK, WITNESS, Settings
+from ..steps.restart import quitting_text
+from . import defaults, maintenance
 from .obstacles import of_pacemaker
 from .packages import directory_read
 
 CHUNK = 2 ** 17     # An agent ends if one request takes longer than host.SILENCE_S to arrive.
+UNUSED_WATCHDOG = re.compile(r"resources\.watchdog_device.* is not used.*")
 
 
 @dataclass
@@ -121,6 +123,9 @@ class Survey:
         self.options, self.local, self.goal = options, local, goal
         self.facts = {local: local.call("switch_facts")}
         self.collected: list[Host] = []
+        self.files: dict[Host, Settings] = {}
+        self.key: str | None = None         # some nodes lack it
+        self.changes_provider = False
         # Only our daemon can tell how it reads the node list, so its package is needed first.
         facts = self.facts[local]
         if not facts["journal"] and (side_of(facts["version"]) != goal
@@ -160,7 +165,10 @@ class Survey:
         return 1.5 + (pongs + 1) * ping_ms / 1000
 
     def _settings(self, host: Host) -> Settings:
-        return Settings(host, host.text or "", host.call("switch_keys"))
+        file = Settings(host, host.text or "", host.call("switch_keys"))
+        file.encrypts_by_default = not all(LOOPBACK.fullmatch(address) for node in file.nodes
+                                           for address in node.addresses.values())
+        return file
 
     def _obstacles_refuse(self) -> None:
         # A node that has our packages already would keep its version.
@@ -177,30 +185,54 @@ class Survey:
             self.collected += hosts
 
     def _files_check(self) -> None:
-        own, files = self.own, [*map(self._settings, self.all)]
-        for file in files:
+        own, self.files = self.own, {host: self._settings(host) for host in self.all}
+        for file in self.files.values():
             if key := own.difference(file):
                 _refuse([f"The files of {self.local.name} and {file.host.name} differ in {key}; "
                          f"see {file.place(key)}."])
-        if own.has_key_file:
-            keys = keys_read(files)
-            _refuse([f"The keys of {self.all[0].name} and {host.name} differ."
-                     for host, key in zip(self.all, keys) if key != keys[0]])
+        self.key = defaults.key_find([*self.files.values()])
+        for text in {file.text for file in self.files.values()}:
+            self.changes_provider |= defaults.provider_check(self.options, text)
         # A rollback needs the other daemon to start as well.
-        remarks = {side: call_all(self.all, "switch_test", side)[0] for side in OTHER}
-        for line in remarks[OURS].splitlines() if self.goal == OURS else []:
+        remarks = {side: call_all(self.all, "switch_test", side) for side in OTHER}
+        self._watchdog_check(remarks[OURS])
+        for line in remarks[OURS][0].splitlines() if self.goal == OURS else []:
             say(f"    {line}")
         versions = {side: self.local.call("switch_versions", side)["corosync"] for side in OTHER}
-        if ([*map(int, re.findall(r"\d+", versions[THEIRS])[:3])] > [3, 1, 10]
-                and own.keys.get("totem.transport", "knet") == "knet"
-                and not {"totem.crypto_cipher", "totem.secauth"} & own.keys.keys()):
-            _refuse(["Only one of the two daemons encrypts by default. Write crypto_cipher and "
-                     "crypto_hash into the section totem first."])
+        if remark := defaults.encryption_remark(own, versions[THEIRS], self.goal):
+            say(remark)
         if self.knet_start_s() > 5 and own.keys.get("totem.transport", "knet") == "knet":
             say("Note: With this token time, the distribution's daemon may need "
                 f"{self.knet_start_s():.0f} s for quorum after its start. knet_ping_interval: 200 "
                 "with a knet_ping_timeout in totem.interface shortens that.")
         say(f"Note: corosync {versions[self.goal]} replaces {versions[OTHER[self.goal]]}.")
+
+    def _watchdog_check(self, remarks: list[str]) -> None:
+        """Each node has our daemon's remarks.  Corosync 3 can be built without the watchdog."""
+        if self.goal == THEIRS:
+            return
+        devices = {host: file.all["resources.watchdog_device"] for host, file in self.files.items()
+                   if file.all.get("resources.watchdog_device", "").startswith("/")}
+        fed = [host for host in devices if host.call("switch_feeds", devices[host])]
+        unused = {host: found[0] for host, text in zip(self.all, remarks)
+                  if (found := UNUSED_WATCHDOG.search(text))}
+        new_defaults.watchdog_check(self.options, {
+            host: devices[host] for host in devices if host not in (*fed, *unused)})
+        with self.options.checking(Check.WATCHDOG_DEVICE):
+            if lost := [f"{host.name} would lose its watchdog: {unused[host]}"
+                        for host in fed if host in unused]:
+                raise Failure("\n".join([*lost, "Give that other program another device first."]))
+
+    def _programs_check(self) -> None:
+        with self.options.checking(Check.QUITTING_PROGRAM):
+            if found := [quitting_text(host, program) for host in self.all
+                         for program in host.call("clients_quitting")]:
+                raise Failure("\n".join(found))
+        if self.goal == OURS:
+            new_defaults.group_zero_check(self.options, {
+                host: host.call("clients_of_group_zero", {
+                    key: value for key, value in file.all.items() if key.startswith("uidgid.")})
+                for host, file in self.files.items()}, "Copy it to all nodes.")
 
     def _dangers_check(self) -> None:
         """Corosync 3 hides a stonith-watchdog-timeout that is too short, so that danger is new."""
@@ -217,8 +249,8 @@ class Survey:
             say("Note: Users of uidgid may connect, but need 'rights: change' to change anything.")
         if any(call_all(self.all, "switch_has", "check_mk_agent")):
             say("Note: Checkmk needs 'corosync-setup set system.list_latency=no' afterwards.")
-        if self.own.is_on("resources.watchdog_device"):
-            say("Note: The new daemon does not feed resources.watchdog_device.")
+        for text in new_defaults.sbd_advice(found.values()):
+            say(f"Note: {text}")
 
     def _state_check(self) -> None:
         """Says what follows from a cluster that is not whole."""
@@ -278,6 +310,7 @@ class Survey:
         self._collect(self.all)
         say(f"Step: check the files, keys and ports on {names(self.all)}.")
         self._files_check()
+        self._programs_check()
         if self.goal == OURS:
             self._dangers_check()
         try:
@@ -289,6 +322,8 @@ class Survey:
         self.facts = dict(zip(self.all, call_all(self.all, "switch_facts")))
         self._obstacles_refuse()
         journal = self._cluster_note()
+        if self.changes_provider:
+            journal.votes = 0       # Only votequorum counts votes.
         # A tool that runs only for a moment is not in both lists.
         for process in sorted(earlier & self._unmanaged(journal)):
             say(f"Warning: {process} uses corosync, and may end with the daemon. Start it again "

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Writes the defaults of the versions before 0.7.0 into a file, so that it keeps its meaning.
+
+Only the old daemon knows how it reads the file, so this must happen before the installation.
+"""
+import re
+from pathlib import Path
+from typing import Any, Collection, Mapping
+
+from .. import Failure
+from ..common.constants import SEALING_KEYS, VOTEQUORUM
+from ..common.edit import Text
+from ..common.programs import command
+from ..common.questions import PID
+from .core import daemon_uid, trial
+from .obstacles import read
+
+PROVIDER = "quorum.provider"
+CLEAR = {"totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
+OWN_ENGINES = {"cfg", "cmap", "cpg", "quorum", "sam", "testquorum", "votequorum"}
+KEY_FAULT = re.compile(r"other users can write the key file .*"
+                       r"|(the key file .* belongs to another user.*)")
+
+
+def _keys(program: str, text: str) -> dict[str, str]:
+    with trial(text) as (file, run):
+        done = run(program, "--print", "-c", str(file))
+    if done.returncode != 0:
+        raise Failure("The old daemon does not accept the configuration:\n"
+                      + done.stderr.replace(f"{file.parent}/", "").strip())
+    return dict(re.findall(r"^(\S+) \(\w+\) = (.*)$", done.stdout, re.M))
+
+
+def engines() -> set[str]:
+    """Returns the names of the installed engines, and of those beside the running daemon's."""
+    pid = command(*PID.split()).stdout.strip()
+    used = re.findall(r" (/.*)/cpg\.so\b", read(Path(f"/proc/{pid}/maps")))
+    directories = {*map(Path, used), *Path("/usr/lib").glob("*/corosync/engines")}
+    return {file.stem for each in directories for file in each.glob("*.so")
+            if not file.name.startswith("lib")}
+
+
+def _has_provider(keys: Mapping[str, str], offered: Collection[str]) -> bool:
+    """Whether an engine decides about quorum in the old daemon."""
+    name = keys.get(PROVIDER, "")
+    if name.lower() == VOTEQUORUM:
+        return (keys.get("quorum.expected_votes", "0") != "0"
+                or any(key.startswith("nodelist.node.") for key in keys))
+    foreign = sorted(set(offered) - OWN_ENGINES)
+    if name in (*foreign, "testquorum"):
+        return True
+    if foreign and name.lower() not in ("", "none", "corosync_ykd"):
+        raise Failure(f"It is unclear whether {foreign[0]}.so offers the quorum provider {name!r}. "
+                      f"If an engine does, rename its file to {name}.so. Otherwise write "
+                      "'provider: none' in the section quorum.")
+    return False
+
+
+def _changes(keys: Mapping[str, str], offered: Collection[str]) -> dict[str, str]:
+    changes = {} if any(keys.get(key) for key in SEALING_KEYS) else dict(CLEAR)
+    if not _has_provider(keys, offered) and keys.get(PROVIDER, "").lower() != "none":
+        changes[PROVIDER] = "none"
+    return changes
+
+
+def _written(program: str, text: str, keys: Mapping[str, str], changes: Mapping[str, str]) -> str:
+    """config_version stays, because the daemons would refuse each node with the lower one."""
+    result = Text(text)
+    try:
+        for key, value in changes.items():
+            result.assign(key, value, has_comment=key in keys and "#" not in keys[key])
+        if _keys(program, result.text) == {**keys, **changes}:
+            return result.text
+    except Failure:
+        pass
+    lines = ", ".join(f"{key}: {value}" for key, value in changes.items())
+    raise Failure(f"corosync.conf cannot be edited safely. Write these keys by hand: {lines}")
+
+
+def look(program: str, text: str, offered: Collection[str]) -> dict[str, Any]:
+    """Returns the keys to write, the text with them, and a watchdog device that the file names."""
+    keys = _keys(program, text)
+    changes, device = _changes(keys, offered), keys.get("resources.watchdog_device", "")
+    return {"changes": changes,
+            "text": _written(program, text, keys, changes) if changes else text,
+            "watchdog": device if device.startswith("/") else None}
+
+
+def key_check(program: str, file: Path) -> None:
+    """The old daemon only warns of a key file that others control.  It may not run as root."""
+    found = KEY_FAULT.search(command(program, "-t", "-c", str(file)).stderr)
+    if found and not (found[1] and daemon_uid()):
+        raise Failure(f"The new daemon would not start, because {found[0]}")
