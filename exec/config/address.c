@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "exec/config/value.h"
 
@@ -56,6 +57,47 @@ config_address_is_no_host(const char *text)
 		return false;
 	return is_zero_from(bytes, 0, bits) || bytes[0] == 0xff
 	    || (bits == V4_BITS && bytes[0] >= 224 && bytes[0] < 240);
+}
+
+/* An address that the file does not give is not used. */
+static bool
+leaves_loopback(const char *text)
+{
+	uint8_t bytes[16];
+	const unsigned int bits = address_parse(text, bytes);
+
+	if (bits == 0)
+		return text[0] != '\0' && strcasecmp(text, "localhost") != 0;
+	return bits == V4_BITS ? bytes[0] != IN_LOOPBACKNET
+	    : memcmp(bytes, &in6addr_loopback, sizeof bytes) != 0;
+}
+
+static bool
+link_leaves_loopback(const struct config *config, uint32_t number)
+{
+	const struct config_link *link = &config->link[number];
+
+	/* Broadcasts are received from each interface. */
+	if (config->transport == CONFIG_TRANSPORT_UDP && link->broadcast != 0)
+		return true;
+	if (config->node_count == 0)
+		return config_address_family(link->bind) == AF_UNSPEC
+		    || leaves_loopback(link->bind);
+	for (size_t i = 0; i < config->node_count; i++) {
+		if (leaves_loopback(config->nodes[i].address[number]))
+			return true;
+	}
+	return false;
+}
+
+bool
+config_is_on_loopback(const struct config *config)
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		if (config_has_link(config, link) && link_leaves_loopback(config, link))
+			return false;
+	}
+	return !config->verbs;
 }
 
 bool

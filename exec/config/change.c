@@ -156,7 +156,6 @@ config_change_take(struct config *config, const struct config *next)
 		config->link[i].priority = next->link[i].priority;
 	config->device_late_ns = next->device_late_ns;
 	config->survived_ms = next->survived_ms;
-	config->token_written = next->token_written;
 	config->coefficient_written = next->coefficient_written;
 	config->log = next->log;
 	memcpy(config->subsys, next->subsys, sizeof config->subsys);

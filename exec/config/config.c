@@ -223,20 +223,6 @@ section_begin(struct reading *in, const char *section, unsigned int line)
 	section_unknown(in, section, line);
 }
 
-/* For a key that is ignored, and was perhaps meant to be this one. */
-static const char *
-clear_text(const char *section, const char *key)
-{
-	static const char *const words[] = { "crypt", "cipher", "cypher", "auth", "secur" };
-	const struct config_key *meant = section == nullptr
-	    ? nullptr : config_key_find(section, key);
-	bool seals = meant != nullptr && meant->effect == CONFIG_SEALING;
-
-	for (size_t i = 0; meant == nullptr && i < sizeof words / sizeof words[0]; i++)
-		seals = seals || strcasestr(key, words[i]) != nullptr;
-	return seals ? ", so it encrypts nothing" : "";
-}
-
 static void
 key_unknown(struct reading *in, const struct config_event *event)
 {
@@ -245,14 +231,13 @@ key_unknown(struct reading *in, const struct config_event *event)
 
 	if (near != nullptr) {
 		config_report(in->reports, CONFIG_WARNING, in->file, event->line,
-		    "unknown key %s%s%s is ignored%s; the nearest known one is %s",
-		    event->section, dot, event->key, clear_text(event->section, near), near);
+		    "unknown key %s%s%s is ignored; the nearest known one is %s",
+		    event->section, dot, event->key, near);
 		return;
 	}
 	home = config_key_home(event->key);
 	config_report(in->reports, CONFIG_WARNING, in->file, event->line,
-	    "unknown key %s%s%s is ignored%s%s%s", event->section, dot, event->key,
-	    clear_text(home, event->key),
+	    "unknown key %s%s%s is ignored%s%s", event->section, dot, event->key,
 	    home != nullptr ? "; a key of that name belongs into section " : "",
 	    home != nullptr ? home : "");
 }

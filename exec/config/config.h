@@ -30,6 +30,7 @@
 #define CONFIG_HABIT_LINES_MAX	8u
 #define CONFIG_NICE_FIRST	(-20)	/* who gets the processor first */
 #define CONFIG_NICE_LAST	19
+#define CONFIG_VOTEQUORUM	"corosync_votequorum"
 
 /* With IBA, config_finish() sets `verbs`, and `transport` to the one of the others that is used
  * beside it. */
@@ -51,6 +52,7 @@ enum config_cipher {
 struct config_sealing {
 	uint8_t secauth, cipher, hash, library;	/* enum config_cipher; AES256: some other word */
 	bool refused;				/* A value was not allowed, which was reported. */
+	bool is_default;			/* The file says nothing about encryption. */
 	char key[CONFIG_SECRET_MAX + 1];	/* in the file itself; "": in a file of its own */
 };
 
@@ -159,7 +161,8 @@ struct config {
 	struct config_ids users, groups;
 	uint64_t rights_choice;		/* of the section uidgid{} that was read last */
 	unsigned int quorum_line;		/* where section quorum begins; 0: there is none */
-	char quorum_provider[CONFIG_TEXT_MAX];
+	char quorum_provider[CONFIG_TEXT_MAX];	/* config_finish() sets that in effect; "": none */
+	bool provider_is_default;		/* the file does not name that one */
 	/* Line of each key of the table in the first text read, 0: not there.  Of sections that may
 	 * come several times: in the last of them. */
 	unsigned int key_line[CONFIG_KEYS_MAX];
@@ -172,7 +175,7 @@ struct config {
 	uint8_t links;			/* bit N: link N is configured */
 	struct config_link link[CONFIG_LINKS_MAX];	/* by number, with defaults */
 	uint16_t inherited_port;	/* see config_node_fallback_port(); 0: there is none */
-	bool token_written, coefficient_written;	/* the file has lines for them */
+	bool coefficient_written;	/* the file has a line for it */
 	uint64_t device_late_ns;	/* by which a quorum device may miss its sync_timeout */
 	uint64_t survived_ms;		/* the longest pause or outage that excludes no node */
 	struct totem_timing timing;
@@ -247,8 +250,7 @@ void config_finish_addresses(struct config *config, const char *file,
 void config_finish_timing(struct config *config, const char *file, struct config_reports *reports);
 void config_finish_sealing(struct config *config, const char *file,
     struct config_reports *reports);
-void config_finish_quorum(const struct config *config, const char *file,
-    struct config_reports *reports);
+void config_finish_quorum(struct config *config, const char *file, struct config_reports *reports);
 void config_finish_logging(const struct config *config, const char *file,
     struct config_reports *reports);
 /* Looks at the file system: can the log file be written, if one is wanted? */
@@ -257,6 +259,9 @@ void config_check_logfile(const struct config *config, const char *file,
 /* Looks at the file system: the daemon ends without its run directory, and runs without its state
  * directory. */
 void config_check_directories(const struct config *config, const char *file,
+    struct config_reports *reports);
+/* Looks at the file system: is the engine of the quorum provider installed? */
+void config_check_provider(const struct config *config, const char *engine_dir, const char *file,
     struct config_reports *reports);
 
 /* The nice value that `system.priority` means; a number outside the range means its nearest end.
@@ -274,6 +279,9 @@ const char *config_node_address(const struct config_node *node);
 /* "node 7", or "node 'alpha'" while its id is not known. */
 const char *config_node_text(const struct config_node *node, char text[CONFIG_TEXT_MAX]);
 
+/* Whether the file gives only loopback addresses.  Of names, only "localhost" counts, because the
+ * daemon looks for another address if the hosts file gives a node's name such a one. */
+bool config_is_on_loopback(const struct config *config);
 bool config_has_link(const struct config *config, uint32_t link);
 uint32_t config_first_link(const struct config *config);
 uint16_t config_node_port(const struct config *config, const struct config_node *node,

@@ -62,13 +62,12 @@ line_of(const struct config *config, const char *key, const char *other)
 	return line != 0 ? line : config_key_line(config, "totem", other);
 }
 
-/* With a token line or with quorum, a node that is excluded by mistake may be switched off.  So
- * `token` decides which pauses such a file survives, unless it names another time. */
+/* A node that is excluded by mistake may be switched off.  So `token` decides which pauses a node
+ * survives, unless the file names another time. */
 static bool
 survives_token(const struct config *config)
 {
-	return config->silence_ms == CONFIG_UNSET
-	    && (config->token_written || config->quorum_provider[0] != '\0');
+	return config->silence_ms == CONFIG_UNSET;
 }
 
 /* The 3.x generation survives about 1.5 times the token time, because it also waits for
@@ -115,13 +114,13 @@ detector_set(struct config *config, struct totem_timing *t, const char *file,
     struct config_reports *reports)
 {
 	t->silence_ns = survives_token(config) ? token_silence_ns(config)
-	    : config->silence_ms != CONFIG_UNSET ? config->silence_ms * MS_NS : t->silence_ns;
+	    : config->silence_ms * MS_NS;
 	config->survived_ms = t->silence_ns / MS_NS;
 	if (!is_given(config, "heartbeat_interval"))
 		t->heartbeat_ns = totem_heartbeat_default(t->silence_ns);
 	if (!is_given(config, "probe_interval") && t->probe_ns > t->silence_ns / PROBE_PART)
 		t->probe_ns = t->silence_ns / PROBE_PART;
-	t->ignores_closed_port = survives_token(config) || config->silence_ms != CONFIG_UNSET;
+	t->ignores_closed_port = true;
 	if (t->heartbeat_ns * 2 > t->silence_ns)
 		config_report(reports, CONFIG_ERROR, file,
 		    line_of(config, "silence_timeout", "heartbeat_interval"),
@@ -138,9 +137,7 @@ uint64_t
 config_long_silence_ms(const struct config *config)
 {
 	const struct totem_timing *t = &config->timing;
-	const uint64_t unset_ns = config->token_written || config->quorum_provider[0] != '\0'
-	    ? MAX(token_silence_ns(config), config->device_late_ns)
-	    : totem_timing_default(0).silence_ns;
+	const uint64_t unset_ns = MAX(token_silence_ns(config), config->device_late_ns);
 	const uint64_t long_ms = MIN(unset_ns, t->token_ns + t->consensus_ns) / MS_NS;
 
 	return MAX(config->on_proxmox ? MIN(long_ms, PROXMOX_MS_MAX) : long_ms,
@@ -183,7 +180,6 @@ config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
 {
 	const struct totem_timing *t = &config->timing;
 	const char *source = config->silence_ms != CONFIG_UNSET ? "totem.silence_timeout"
-	    : !survives_token(config) ? "the default"
 	    : config->survived_ms > token_silence_ns(config) / MS_NS ? "for quorum.device.timeout"
 	    : token_silence_ns(config) < t->token_ns * 3 / 2
 	    ? "1.5 times totem.token, and 20 s for the size of the cluster"
@@ -359,7 +355,6 @@ config_finish(struct config *config, const char *file, struct config_reports *re
 		config_report(reports, CONFIG_ERROR, file, 0,
 		    "totem.version is missing; allowed: version: 2 in section totem");
 	config_finish_nodes(config, file, reports);
-	config->token_written = config_key_line(config, "totem", "token") != 0;
 	config->coefficient_written = config_key_line(config, "totem", "token_coefficient") != 0;
 	config_finish_timing(config, file, reports);
 	fencing_check(config, file, reports);

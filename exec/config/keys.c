@@ -229,6 +229,25 @@ key_tell(const struct walk *walk, const char *name, enum config_width width,
 	return walk->on_item(walk->host, &item);
 }
 
+/* Programs see the provider that is in effect, so `none` is no key.  Nodes compare their keys, so a
+ * name that the file gives stays as it is written. */
+static bool
+is_provider_hidden(const struct config *config, const struct config_key *known)
+{
+	return known == config_key_find("quorum", "provider")
+	    && (config->provider_is_default || config->quorum_provider[0] == '\0');
+}
+
+static int
+default_provider_tell(const struct walk *walk)
+{
+	const struct config_item item = { .key = "quorum.provider", .width = CONFIG_STRING,
+	    .text = walk->config->quorum_provider };
+
+	return walk->config->provider_is_default && item.text[0] != '\0'
+	    ? walk->on_item(walk->host, &item) : 0;
+}
+
 static int
 on_event(void *host, const struct config_event *event)
 {
@@ -245,6 +264,8 @@ on_event(void *host, const struct config_event *event)
 		plain.key = known->key;
 	if (strcmp(section, "nodelist.node") == 0 && strcmp(plain.key, "nodeid") == 0)
 		return node_id_tell(walk);
+	if (is_provider_hidden(walk->config, known))
+		return 0;
 	/* A key of the ring is secret, and users and groups have names of their own. */
 	if (strcmp(section, "uidgid") == 0
 	    || (strcmp(section, "totem") == 0 && strcmp(plain.key, "key") == 0)
@@ -264,6 +285,8 @@ config_items(const struct config *config, const char *text, size_t len, config_i
 
 	if (r == 0)
 		r = node_id_tell(&walk);
+	if (r == 0)
+		r = default_provider_tell(&walk);
 	for (size_t i = 0; r == 0 && i < config->users.count; i++) {
 		(void) snprintf(key, sizeof key, "uidgid.config.uid.%u", config->users.id[i]);
 		r = number_tell(&walk, key, CONFIG_U8, config->users.rights[i]);

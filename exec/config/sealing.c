@@ -4,7 +4,7 @@
  * The keys that ask for encryption.  Each generation has words of its own for it.  All of them are
  * mapped to an authenticated cipher that is at least as strong, and what should be encrypted
  * never runs in clear.  secauth alone asks for a cipher and a hash; when both say none, it asks for
- * nothing, as with other versions.
+ * nothing, as with other versions.  A file without any of these words encrypts.
  */
 #include <stdio.h>
 #include <string.h>
@@ -20,7 +20,7 @@ struct word {
 };
 
 static const struct word switches[] = {
-	{ "", CONFIG_CIPHER_NONE }, { "off", CONFIG_CIPHER_NONE }, { "no", CONFIG_CIPHER_NONE },
+	{ "", CONFIG_CIPHER_UNSET }, { "off", CONFIG_CIPHER_NONE }, { "no", CONFIG_CIPHER_NONE },
 	{ "none", CONFIG_CIPHER_NONE }, { "0", CONFIG_CIPHER_NONE },
 	{ "false", CONFIG_CIPHER_NONE }, { "on", CONFIG_CIPHER_AES256 },
 	{ "yes", CONFIG_CIPHER_AES256 }, { "1", CONFIG_CIPHER_AES256 },
@@ -185,6 +185,13 @@ config_finish_sealing(struct config *config, const char *file, struct config_rep
 	bool secauth = sealing->secauth > CONFIG_CIPHER_NONE;
 
 	config->cipher = CONFIG_CIPHER_NONE;
+	sealing->is_default = !sealing->refused && sealing->secauth == CONFIG_CIPHER_UNSET
+	    && sealing->cipher == CONFIG_CIPHER_UNSET && sealing->hash == CONFIG_CIPHER_UNSET;
+	if (sealing->is_default) {
+		config->cipher = CONFIG_CIPHER_AES256;
+		secret_choose(config, file, reports);
+		return;
+	}
 	if (secauth && sealing->cipher == CONFIG_CIPHER_NONE
 	    && sealing->hash == CONFIG_CIPHER_NONE) {
 		config_report(reports, CONFIG_WARNING, file,

@@ -3,13 +3,12 @@
  *
  * Names the settings of the section quorum that have no effect, or with which there is never
  * quorum.  exec/base/votes.c decides what is in effect.  The daemon starts with such settings.
- * Only those that a witness cannot work with are errors.
+ * Only missing votes, and settings that a witness cannot work with, are errors.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "exec/base/votes.h"
 #include "exec/base/witness_path.h"
@@ -76,7 +75,7 @@ on_item(void *host, const struct config_item *item)
 static bool
 keys_read(struct votes *votes, const char *text, size_t len)
 {
-	if (strcasecmp(votes->config->quorum_provider, "corosync_votequorum") != 0)
+	if (strcmp(votes->config->quorum_provider, CONFIG_VOTEQUORUM) != 0)
 		return false;
 	(void) config_items(votes->config, text, len, on_item, votes);
 	return true;
@@ -307,10 +306,13 @@ config_check_votes(struct config *config, const char *file, const char *text, si
 	if (!keys_read(&votes, text, len))
 		return;
 	if (!vq_settings_make(&votes.keys, &votes.settings)) {
-		config_report(reports, CONFIG_WARNING, file,
-		    config_key_line(config, "quorum", "provider"), "quorum.expected_votes is "
-		    "missing, so each part of a divided cluster provides service; without a node "
-		    "list it says how many votes there are");
+		/* A node list that was refused has its own error. */
+		if (reports->error_count == 0)
+			config_report(reports, CONFIG_ERROR, file,
+			    config->quorum_line != 0 ? config->quorum_line : config->link[0].line,
+			    "quorum.expected_votes is missing: without a node list it says how "
+			    "many votes there are; to let each part of a divided cluster provide "
+			    "service, write provider: none in the section quorum");
 		return;
 	}
 	if (votes.settings.file.device_votes > 0)

@@ -133,7 +133,6 @@ on_begin(void *host, uint32_t node_id)
 	daemon_links_follow(d);
 	recorder_identify(node_id, config.totem.incarnation);
 	daemon_links_say(d);
-	daemon_clear_say(d);
 	r = d->engines == nullptr ? daemon_keys_fill(d) : daemon_keys_complete(d);
 	if (r == 0)
 		r = reload_new(d, &d->reload);

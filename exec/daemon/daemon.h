@@ -128,6 +128,11 @@ void daemon_transport_check(struct daemon *daemon);
 /* daemon_sealing.c: if the configuration asks for encrypted frames, read the key.  0 or -errno,
  * then `ret_why` says what is wrong. */
 int daemon_sealing_begin(struct daemon *daemon, char ret_why[KEY_FILE_WHY_MAX]);
+#define DAEMON_CLEAR_REMEDY	"to run without encryption, write crypto_cipher: none and " \
+	"crypto_hash: none in the section totem"
+/* Turns the default encryption off if there is no key and no frame can leave this machine.  May
+ * wait for the disk. */
+void daemon_sealing_choose(struct config *config);
 /* The file that has the key, if the configuration has none itself. */
 const char *daemon_key_path(const struct config *config);
 /* Makes the path in COROSYNC_TOTEM_AUTHKEY_FILE independent of the working directory.  0 or
@@ -142,10 +147,6 @@ bool daemon_key_equal(const struct crypto *a, const struct crypto *b);
 void daemon_sealing_check(struct daemon *daemon);
 /* Its disk failed, is slow (-EINPROGRESS), or works again (0). */
 void daemon_on_storage(void *daemon, int error);
-
-/* daemon_clear.c */
-void daemon_clear_check(struct daemon *daemon);		/* reports a key file that is not used */
-void daemon_clear_say(const struct daemon *daemon);	/* when the addresses are known */
 
 /* daemon_json.c; `compares` adds the changes against the running daemon. */
 void daemon_json_print(struct daemon *daemon, bool starts, bool compares);

@@ -229,10 +229,18 @@ daemon_engines_begin(struct daemon *d)
 		(void) qb_loop_timer_del(d->loop, d->engines_timer);
 		r = r < 0 ? r : engines_ring_begin(d->engines, &config);
 	}
-	if (r < 0)
+	if (r < 0) {
 		daemon_refuse(d, PROCESS_EXIT_SERVICES, "the engines of %s: %s", config.directory,
 		    strerror(-r));
-	else if (engines_count(d->engines) == 0)
+		return r;
+	}
+	/* Each part of a divided cluster would provide service. */
+	if (d->config.quorum_provider[0] != '\0' && !engines_have_provider(d->engines)) {
+		daemon_refuse(d, PROCESS_EXIT_SERVICES, "no engine of %s has started as the quorum "
+		    "provider %s", config.directory, d->config.quorum_provider);
+		return -ENOENT;
+	}
+	if (engines_count(d->engines) == 0)
 		log_line(LOG_SUBSYS_SERV, LOG_WARNING, "No engine was found in %s: "
 		    "there is no service for programs.", config.directory);
 	return r;

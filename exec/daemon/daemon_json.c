@@ -198,6 +198,24 @@ quorum_json(const struct daemon *d)
 	return object;
 }
 
+static void
+defaults_add(json_object *object, const struct config *config)
+{
+	const bool encrypts = config->cipher > CONFIG_CIPHER_NONE;
+	json_object *encryption = json_add_object(object, "encryption");
+	json_object *provider = json_add_object(object, "provider");
+	const char *path = daemon_key_path(config);
+
+	json_add_bool(encryption, "is_on", encrypts);
+	json_add_bool(encryption, "is_default", config->sealing.is_default);
+	json_add(encryption, "key_file", encrypts && config->sealing.key[0] == '\0'
+	    ? json_new_string(path) : nullptr);
+	json_add_string(provider, "name",
+	    config->quorum_provider[0] != '\0' ? config->quorum_provider : "none");
+	json_add_bool(provider, "is_default", config->provider_is_default);
+	json_add_bool(object, "on_loopback", config->links != 0 && config_is_on_loopback(config));
+}
+
 static json_object *
 report_json(const struct config_report *report)
 {
@@ -224,6 +242,7 @@ daemon_json_print(struct daemon *d, bool starts, bool compares)
 	reports = json_add_array(object, "reports");
 	for (size_t i = 0; i < d->reports.count; i++)
 		json_append(reports, report_json(&d->reports.report[i]));
+	defaults_add(object, &d->config);
 	ids_add(object, d);
 	json_add(object, "quorum", quorum_json(d));
 	json_add(object, "addresses", plans_json(d, starts, compares));

@@ -4,13 +4,18 @@
  * From the configuration to the key that seals the frames.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include <corosync/util/text.h>
+#include "exec/address/machine.h"
+#include "exec/address/resolve.h"
 #include "exec/config/schema.h"
 #include "exec/daemon/daemon.h"
 #include "exec/log/log.h"
@@ -51,6 +56,63 @@ daemon_key_variable_absolute(const struct daemon *d)
 	return setenv(KEY_FILE_VARIABLE, path, /* overwrite= */ 1) < 0 ? -errno : 0;
 }
 
+static bool
+names_localhost(const struct config *config)
+{
+	for (size_t i = 0; i < config->node_count * CONFIG_LINKS_MAX; i++) {
+		const struct config_node *node = &config->nodes[i / CONFIG_LINKS_MAX];
+
+		if (strcasecmp(node->address[i % CONFIG_LINKS_MAX], "localhost") == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Some hosts files give that name to the address of a network, too. */
+static bool
+localhost_is_loopback(void)
+{
+	struct resolve_answer answer;
+
+	resolve_wait("localhost", CONFIG_IP_64, &answer);
+	for (size_t i = 0; i < answer.count; i++) {
+		if (!machine_is_loopback(&answer.address[i]))
+			return false;
+	}
+	return answer.count > 0;
+}
+
+/* The key of root's daemon is no key for that of another user. */
+static bool
+has_key(const struct config *config)
+{
+	if (config->sealing.key[0] != '\0' || config->keyfile[0] != '\0')
+		return true;
+	return faccessat(AT_FDCWD, daemon_key_path(config), R_OK, AT_EACCESS) == 0
+	    || (errno != ENOENT && errno != EACCES);
+}
+
+void
+daemon_sealing_choose(struct config *config)
+{
+	if (!config->sealing.is_default || !config_is_on_loopback(config) || has_key(config))
+		return;
+	if (!names_localhost(config) || localhost_is_loopback())
+		config->cipher = CONFIG_CIPHER_NONE;
+}
+
+static int
+key_file_load(const struct config *config, uint8_t key[CRYPTO_KEY_BYTES_MAX],
+    char why[KEY_FILE_WHY_MAX])
+{
+	const int r = key_file_read(daemon_key_path(config), key, why);
+	struct text text = text_resume(why, KEY_FILE_WHY_MAX);
+
+	if (r == -ENOENT && config->sealing.is_default)
+		text_add(&text, "; " DAEMON_CLEAR_REMEDY);
+	return r;
+}
+
 /* Returns the key's length or -errno. */
 static int
 key_read(const struct config *config, uint8_t key[CRYPTO_KEY_BYTES_MAX],
@@ -60,7 +122,7 @@ key_read(const struct config *config, uint8_t key[CRYPTO_KEY_BYTES_MAX],
 
 	why[0] = '\0';
 	if (len == 0)
-		return key_file_read(daemon_key_path(config), key, why);
+		return key_file_load(config, key, why);
 	if (len < CRYPTO_KEY_BYTES_MIN || len > CRYPTO_KEY_BYTES_MAX) {
 		(void) snprintf(why, KEY_FILE_WHY_MAX, "totem.key has %zu characters; allowed: %u "
 		    "to %u", len, CRYPTO_KEY_BYTES_MIN, CRYPTO_KEY_BYTES_MAX);
@@ -107,8 +169,7 @@ is_exposed(const struct daemon *d)
 	struct stat status;
 
 	return d->config.sealing.key[0] != '\0' && stat(d->options->config_file, &status) == 0
-	    && ((status.st_mode & 004) != 0
-	    || ((status.st_mode & 040) != 0 && status.st_gid != 0));
+	    && (status.st_mode & (S_IRGRP | S_IROTH)) != 0;
 }
 
 #define EXPOSED_TEXT	"Other users can read the secret key in %s. Put it into a file of its " \
@@ -119,8 +180,13 @@ daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 {
 	int r;
 
-	if (d->config.cipher == CONFIG_CIPHER_NONE)
+	if (d->config.cipher == CONFIG_CIPHER_NONE) {
+		if (!config_is_on_loopback(&d->config))
+			log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The configuration turns encryption "
+			    "off, so anybody on the network can read and forge frames.  To encrypt "
+			    "them, see corosync-keygen(8).");
 		return 0;
+	}
 	if (is_exposed(d))
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, EXPOSED_TEXT, d->options->config_file,
 		    d->options->config_file);

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <corosync/util/text.h>
@@ -30,21 +29,15 @@ shell_word(const char *path, char ret_word[PATH_MAX])
 	return ret_word;
 }
 
-/* The group root has no other members than root.  In a file with an access control list, the bits
- * of the group are the limit for all users and groups in this list. */
-static bool
-others_may(int fd, const struct stat *status, mode_t right)
-{
-	return (status->st_mode & right) != 0 || ((status->st_mode & right << 3) != 0
-	    && (status->st_gid != 0 || fgetxattr(fd, "system.posix_acl_access", nullptr, 0) > 0));
-}
-
-/* A key that others can read or write gives only a warning.  Corosync 3 runs with such a file, and
- * a refusal would stop the cluster without making the key secret again. */
+/* A key that others can read gives only a warning, because a refusal would stop the cluster without
+ * making the key secret again.  Another owner may be the user of the service, whose file root
+ * checks.  With an access control list, the bits of the group are the limit for all its entries. */
 static int
-status_check(int fd, const char *path, const struct stat *status, char why[KEY_FILE_WHY_MAX])
+status_check(const char *path, const struct stat *status, char why[KEY_FILE_WHY_MAX])
 {
-	const bool writable = others_may(fd, status, S_IWOTH);
+	const bool writable = (status->st_mode & (S_IWGRP | S_IWOTH)) != 0;
+	const bool readable = (status->st_mode & (S_IRGRP | S_IROTH)) != 0;
+	const bool is_foreign = status->st_uid != 0 && status->st_uid != geteuid();
 	char word[PATH_MAX];
 
 	if (!S_ISREG(status->st_mode)) {
@@ -52,17 +45,14 @@ status_check(int fd, const char *path, const struct stat *status, char why[KEY_F
 		    path);
 		return -EINVAL;
 	}
-	if (status->st_uid != 0 && status->st_uid != geteuid()) {
+	if (is_foreign && !writable)
 		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s belongs to another "
 		    "user; this command mends it: chown root %.255s", path, shell_word(path, word));
-		return 0;
-	}
-	if (!writable && !others_may(fd, status, S_IROTH))
-		return 0;
-	(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can %s the key file %.255s; this "
-	    "command mends it: chmod 400 %.255s", writable ? "write" : "read", path,
-	    shell_word(path, word));
-	return 0;
+	else if (writable || readable)
+		(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can %s the key file %.255s; "
+		    "this command mends it: chmod 400 %.255s", writable ? "write" : "read", path,
+		    shell_word(path, word));
+	return writable ? -EPERM : 0;
 }
 
 /* Like Corosync 3, this reads only the beginning of a long file. */
@@ -110,7 +100,7 @@ key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX], char why[KEY_
 		    strerror(-r), r == -ENOENT ? "; copy it from another node, or make the first "
 		    "one: corosync-keygen -k " : "", r == -ENOENT ? shell_word(path, word) : "");
 	} else {
-		r = status_check(fd, path, &status, why);
+		r = status_check(path, &status, why);
 		if (r == 0)
 			r = content_read(fd, path, key, why);
 	}

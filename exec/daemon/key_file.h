@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The file with the cluster's secret key.  A key that other users of this machine can replace is
+ * The file with the cluster's secret key.  A key that other users of this machine can write is
  * refused.  One that they can read gets a warning, because Proxmox writes it so.
  */
 #ifndef CORE_KEY_FILE_H
@@ -11,7 +11,7 @@
 
 #include "exec/crypto/crypto.h"
 
-#define KEY_FILE_WHY_MAX	768u
+#define KEY_FILE_WHY_MAX	896u
 
 /* Returns the key's length or -errno; then `ret_why` says what is wrong and which command mends
  * it.  After a success it is empty, or a warning. */

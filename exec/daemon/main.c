@@ -92,6 +92,10 @@ config_begin(struct daemon *d)
 	r = config_load_text(&d->config, o->config_file, &d->reports, &d->config_text,
 	    &d->config_len);
 	d->config.on_proxmox = config_is_on_proxmox();
+	daemon_sealing_choose(&d->config);
+	config_check_provider(&d->config, o->engine_dir, o->config_file, &d->reports);
+	if (r == 0 && d->reports.error_count > 0)
+		r = -EBADMSG;
 	if (o->node_id == CONFIG_UNSET || r < 0)
 		return r;
 	if (d->config.node_count > 0 && config_ids_complete(&d->config)
@@ -390,8 +394,6 @@ begin(struct daemon *d)
 	process_crash_handlers();
 	notify_init();
 	r = config_begin(d);
-	if (r == 0)
-		daemon_clear_check(d);
 	if (d->options->test)
 		r = machine_check(d, r);
 	if (d->options->test || r < 0) {

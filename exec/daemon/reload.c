@@ -63,6 +63,9 @@ file_check(const struct daemon *d, struct reload_file *file, struct text *why)
 		return refuse(d, r, 0, "the path of a file is too long", why);
 	if (file->key_result < 0)
 		return refuse(d, file->key_result, 0, file->key_why, why);
+	if (file->config.sealing.is_default && file->key == nullptr && d->keys.own != nullptr)
+		return refuse(d, -ENOENT, 0, "there is no key file; make one with corosync-keygen; "
+		    DAEMON_CLEAR_REMEDY, why);
 	r = nodes_check(d, &file->config, &file->lookups, &line, reason);
 	/* A cluster that runs need not take a file that leaves a link down.  A node that is alone
 	 * does, as at its start, because the others may have that file. */

@@ -170,11 +170,10 @@ struct comparison {
 };
 
 static void
-change_print(struct comparison *c, const struct config_change *change)
+change_print(struct comparison *c, const struct config_change *change, enum config_need need)
 {
 	static const char *const needs[] = { "reload", "restart", "restart, blocks a reload",
 	    "restart, all nodes together" };
-	const enum config_need need = config_change_needs(change, c->now, c->next);
 
 	if (c->changes != nullptr)
 		daemon_json_change(c->changes, change->key, need);
@@ -205,23 +204,51 @@ comparison_end(const struct comparison *c)
 		(void) fprintf(stderr, "corosync: the running daemon has the same settings\n");
 }
 
-/* Copying tools can keep the time of a file's last change, but not that of its inode. */
-/* Without the fingerprint of the key in use, no change can be shown. */
-static bool
-is_key_file_new(const struct daemon *d, const struct crypto *key)
+/* Returns the length of the fingerprint of the key in use, which is 0 without encryption; or -errno
+ * if it is not known. */
+static int
+fingerprint_read(const struct daemon *d, uint8_t print[CRYPTO_PRINT_BYTES])
 {
-	uint8_t print[CRYPTO_PRINT_BYTES];
 	char path[COPY_PATH_MAX];
-	bool has_print;
 	FILE *from;
+	size_t len;
 
 	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
 	    copy_name[RELOAD_COPY_KEY]);
 	from = fopen(path, "re");
-	has_print = from != nullptr && fread(print, sizeof print, 1, from) == 1;
-	if (from != nullptr)
-		(void) fclose(from);
-	return has_print && memcmp(print, crypto_print(key), sizeof print) != 0;
+	if (from == nullptr)
+		return -errno;
+	len = fread(print, 1, CRYPTO_PRINT_BYTES, from);
+	(void) fclose(from);
+	return (int) len;
+}
+
+static bool
+is_key_file_new(const struct daemon *d, const struct crypto *key)
+{
+	uint8_t print[CRYPTO_PRINT_BYTES];
+
+	return fingerprint_read(d, print) == (int) sizeof print
+	    && memcmp(print, crypto_print(key), sizeof print) != 0;
+}
+
+/* On loopback, the default depends on the key file, which may have come or gone since the start. */
+static void
+default_key_compare(const struct daemon *d, const struct reload_file *now,
+    struct comparison *comparison)
+{
+	static const struct config_change came = { "totem.key", "", "a secret" };
+	static const struct config_change went = { "totem.key", "a secret", "" };
+	const bool encrypts = d->config.cipher != CONFIG_CIPHER_NONE;
+	uint8_t print[CRYPTO_PRINT_BYTES];
+	const int len = fingerprint_read(d, print);
+
+	if (!d->config.sealing.is_default)
+		return;
+	if (len > 0 && !encrypts)
+		change_print(comparison, &went, CONFIG_NEEDS_STOP);
+	else if (len == 0 && encrypts && config_is_on_loopback(&now->config))
+		change_print(comparison, &came, CONFIG_NEEDS_RELOAD);
 }
 
 static void
@@ -242,7 +269,7 @@ key_compare(const struct daemon *d, const struct reload_file *now, struct compar
 		return;
 	if (own_file)
 		(void) snprintf(change.after, sizeof change.after, "a newer file");
-	change_print(comparison, &change);
+	change_print(comparison, &change, CONFIG_NEEDS_RELOAD);
 }
 
 /* Returns the settings that decide what needs a restart.  Their copy may be missing. */
@@ -279,8 +306,10 @@ reload_compare_print(struct daemon *d, struct json_object *changes)
 		if (now->result == 0 && daemon_keys_of_file(next, &d->config, d->config_text,
 		    d->config_len) == 0) {
 			while (reload_change_next(now->keys, next, &change))
-				change_print(&comparison, &change);
+				change_print(&comparison, &change,
+				    config_change_needs(&change, comparison.now, comparison.next));
 			key_compare(d, now, &comparison);
+			default_key_compare(d, now, &comparison);
 			comparison.breaks_link = config_link_fault_new(&now->config, &d->config,
 			    &d->reports) != nullptr;
 			comparison_end(&comparison);

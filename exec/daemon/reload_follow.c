@@ -142,7 +142,6 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 			value_take(reload, config, row, base, key, reports);
 		}
 	}
-	config->token_written = kv_get(reload->daemon->store, "totem.token", &token) == 0;
 	config->coefficient_written
 	    = kv_get(reload->daemon->store, "totem.token_coefficient", &token) == 0;
 	subsystems_take(reload, config, reports);

@@ -54,6 +54,7 @@ key_take(struct reload_file *file, const char *start_dir)
 		len = snprintf(path, sizeof path, "%s/%s", start_dir, config->keyfile);
 	if (len > 0 && (size_t) len < sizeof path)
 		memcpy(config->keyfile, path, (size_t) len + 1);
+	daemon_sealing_choose(config);
 	file->key_result = daemon_key_load(config, &file->key, file->key_why);
 	explicit_bzero(config->sealing.key, sizeof config->sealing.key);
 }

@@ -114,5 +114,7 @@ void engines_calls(const struct engines *engines, uint64_t *ret_system_calls,
 /* Why this node does not let the token bypass that member, as words that can follow "because".
  * NULL: it does. */
 const char *engines_bypass_refusal(const struct engines *engines, uint32_t node_id);
+/* Whether an engine decides about quorum. */
+bool engines_have_provider(const struct engines *engines);
 bool engines_active(const struct engines *engines);
 #endif

@@ -240,6 +240,12 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 	set->quorum_ended |= before.quorate && before.until_ns != 0 && !set->quorum.quorate;
 }
 
+bool
+engines_have_provider(const struct engines *set)
+{
+	return set->quorum.provider != nullptr;
+}
+
 const struct cs_quorum *
 host_quorum(const struct cs_host *host)
 {

@@ -85,6 +85,12 @@ configuration_read(struct session *session, const char *file)
 			(void) fprintf(stderr, "%s\n", reports.report[i].text);
 	}
 	config_reports_done(&reports);
+	if (r == 0 && config.quorum_provider[0] != '\0'
+	    && strcmp(config.quorum_provider, CONFIG_VOTEQUORUM) != 0) {
+		(void) fprintf(stderr, "%s: quorum.provider: only " CONFIG_VOTEQUORUM " and none "
+		    "can be simulated\n", file);
+		r = -1;
+	}
 	if (r == 0)
 		r = config_items(&config, text, len, key_add, &session->cluster);
 	free(text);

@@ -21,6 +21,8 @@ from record import Named, Out, note, quiet, scene_begin, until
 REQUEST, REGARDLESS, IMMEDIATE = range(3)
 PROVIDER = "provider: corosync_votequorum\n"
 work = sys.argv[3]
+# Corosync 3 has no quorum provider by default, and exits on this line.
+NO_PROVIDER = "provider: none\n" if os.path.basename(sys.argv[2]) == "ours" else ""
 
 
 def configure(quorum=PROVIDER, totem="", count=3, transport="knet",
@@ -229,7 +231,8 @@ def options():
     for name, count in (("two_node", 2), ("auto_tie_breaker last_man_standing wait_for_all", 3),
                         ("allow_downscale", 3), ("", 3)):
         scene_begin(name.partition(" ")[0] or "no provider")
-        configure(name and PROVIDER + "".join(f"{key}: 1\n" for key in name.split()), count=count)
+        keys = "".join(f"{key}: 1\n" for key in name.split())
+        configure(PROVIDER + keys if name else NO_PROVIDER, count=count)
         start(1)
         votes_ask()
         calls.keys_note(1, 0, b"runtime.votequorum.")

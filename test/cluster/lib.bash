@@ -25,6 +25,8 @@
 #		STOCK, STOCK_LIB  the distribution's daemon, and the directory of its libcpg.so.4
 #		DAEMON_NICE	a nice value for our daemons in place of real-time priority, which
 #				would starve other tests; test/queue sets it for the class `waits`
+#		CONF_DEFAULTS=yes  for benchmarks: use the daemon's defaults for encryption, quorum
+#				and the failure timeout, where the script sets nothing else
 #		BUILD		top of the build tree (default: the working directory)
 set -u
 umask 022
@@ -204,6 +206,10 @@ cluster_begin()
 	work=$(mktemp -d) || exit 1
 	trap cluster_end EXIT
 	trap 'exit 99' HUP INT TERM
+	if [ -n "${CONF_DEFAULTS-}" ]; then
+		export COROSYNC_TOTEM_AUTHKEY_FILE=$work/default.key
+		(umask 277 && head -c 256 /dev/urandom > "$work/default.key")
+	fi
 	namespace_new || skip_all "Network namespaces are not permitted."
 	switch=$holder
 	in_switch ip link add br0 type bridge forward_delay 0 stp_state 0 mcast_snooping 0 \
@@ -349,18 +355,45 @@ link_prefix=()
 # With this line in the section totem, no wait of a test lasts until a silent node is excluded.
 long_silence=$'\tsilence_timeout: 60000\n'
 
-# With the daemon's default of 0.7 s, a busy machine would exclude nodes.  So a file that sets no
-# failure timeout gets that of three nodes with votequorum.  Benchmarks keep the default, and so do
-# the tests that clear this variable because timing is their subject.
+# A file gets the following lines unless the test has its own, so that frames can be read, and each
+# partition goes on.  With conf_defaults=yes it gets none of them.
+conf_defaults=${CONF_DEFAULTS-}
+no_provider='quorum { provider: none }'
+# A test has the default failure timeout of three nodes, whatever their number, so that a busy
+# machine excludes none.  Measurements, and tests whose subject is timing, have a short one.
 quorum_silence=$'\tsilence_timeout: 5500\n'
-fallback_silence=
+short_silence=$'\tsilence_timeout: 700\n'
+fallback_silence=$short_silence
 [[ $0 != *.test ]] || fallback_silence=$quorum_silence
+
+test_sets() { [[ "${totem_extra-} ${conf_extra-}" =~ (^|[[:space:]])($1): ]]; }	# KEY|KEY...
 
 fallback_silence_print()
 {
-	local sets_timeout='(^|[[:space:]])(silence_timeout|token|provider):'
-	[ "$flavour" = ours ] || return 0
-	[[ "${totem_extra-} ${conf_extra-}" =~ $sets_timeout ]] || printf '%s' "$fallback_silence"
+	[ "$flavour" = ours ] && [ -z "$conf_defaults" ] || return 0
+	test_sets 'silence_timeout|token|provider' || printf '%s' "$fallback_silence"
+}
+
+# With CONF_DEFAULTS, the distribution's daemon is told what ours does by default.  It can encrypt
+# only with knet.
+fallback_encryption_print()
+{
+	! test_sets 'secauth|crypto_cipher|crypto_hash' || return 0
+	if [ -z "$conf_defaults" ] || [ "$flavour" = udpu ]; then
+		printf '\tsecauth: off\n'
+	elif [ "$flavour" != ours ]; then
+		printf '\t%s\n' "secauth: on" "keyfile: $work/default.key"
+	fi
+}
+
+fallback_provider_print()	# I
+{
+	! test_sets provider || return 0
+	if [ "$flavour" != ours ]; then
+		[ -z "$conf_defaults" ] || printf 'quorum {\n\tprovider: corosync_votequorum\n}\n'
+	elif [ -z "$conf_defaults${lacks_none[$1]-}" ]; then
+		echo "$no_provider"
+	fi
 }
 
 transport_name()
@@ -372,8 +405,8 @@ transport_name()
 }
 
 # conf_write I: writes the configuration of a node.  It uses the variables transport, cluster_name,
-# family, listed (the nodes; default: all), link_prefix, totem_extra, system_extra and conf_extra
-# (whole sections).
+# family, listed (the nodes; default: all), link_prefix, totem_extra, system_extra, conf_extra
+# (whole sections), and lacks_none[I] for a release that does not know `provider: none`.
 conf_write()
 {
 	local i=$1 k link
@@ -384,6 +417,7 @@ conf_write()
 		echo "	transport: $(transport_name)"
 		fallback_silence_print
 		printf '%s' "${totem_extra-}"
+		fallback_encryption_print
 		echo "}"
 		echo "nodelist {"
 		for k in ${listed-$(seq "$node_count")}; do
@@ -410,6 +444,7 @@ conf_write()
 			echo "}"
 		}
 		printf '%s\n' "${conf_extra-}"
+		fallback_provider_print "$i"
 	} > "$work/n$i/corosync.conf"
 }
 

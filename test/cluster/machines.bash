@@ -201,6 +201,7 @@ machine_configure()	# I
 		echo "	cluster_name: machines"
 		echo "	transport: knet"
 		printf '%s' "${totem_extra-}"
+		conf_defaults= fallback_encryption_print
 		echo "}"
 		echo "nodelist {"
 		for i in ${members:-$(seq "$node_count")}; do

@@ -77,7 +77,7 @@ both_kill()
 	fault_signal KILL "$victim"
 }
 
-# If the processes took long to end, the silence would be the first sign.
+# A firewall can report a closed port too, so the others wait for the failure timeout.
 measure_kill_both()
 {
 	local t0

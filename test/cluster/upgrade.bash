@@ -24,7 +24,7 @@ client_version=()	# of the programs on each node
 load=(--rate 50)	# options of each node's cpgload
 
 # With this timeout the nodes notice each fault of a test soon.
-totem_extra=$'\tsilence_timeout: 700\n'
+totem_extra=$short_silence
 
 # --- the two versions -----------------------------------------------------------------------------
 
@@ -176,6 +176,16 @@ daemon_is()		# I PROGRAM ENGINE_DIRECTORY
 		grep -q -F "$(realpath "$3/cpg.so")" "/proc/${daemon[$1]}/maps"
 }
 
+# As in an upgrade, only the file of a new daemon has the line that turns quorum off.
+provider_line_fit()	# I VERSION
+{
+	local file=$work/n$1/corosync.conf
+	lacks_none[$1]=${2/new}
+	[ -f "$file" ] || return 0
+	sed -i "/^$no_provider\$/d" "$file"
+	grep -q provider: "$file" || conf_extra= fallback_provider_print "$1" >> "$file"
+}
+
 # node_start I VERSION_OF_DAEMON VERSION_OF_CLIENTS: starts a daemon and a cpgload.  Each version of
 # the daemon has a log of its own.
 node_start()
@@ -184,6 +194,7 @@ node_start()
 	corosync=$(program_of "$version" corosync)
 	cpgload=$(program_of "$3" test/cluster/cpgload)
 	client_version[$1]=$3
+	provider_line_fit "$1" "$version"
 	ln -sf "$2.log" "$work/n$1/daemon.log"
 	: > "$work/n$1/client"
 	LD_LIBRARY_PATH=${tree[$version]}/.libs COROSYNC_ENGINE_DIR=$engines daemon_start "$1"

@@ -30,7 +30,7 @@ json_is()	# TEXT PYTHON-VALUE
 	    "$2" < "$dir/out"
 }
 
-daemon_start ''
+daemon_start 'quorum { provider: none }'
 check "the daemon takes keys" wait_for corosync-cmapctl -s test.ready u8 1
 
 # --- corosync-cmapctl: set and show keys

@@ -54,6 +54,7 @@ gone() {
 mkdir "$dir/engines"
 cluster_name=$name
 configuration >"$dir/conf"
+echo "quorum { provider: none }" >>"$dir/conf"
 sed 's/nodeid: 1/nodeid: 1x/' "$dir/conf" >"$dir/bad"
 sed 's/version: 2/version: 2\n\tsecauth: on\n\tkeyfile: KEY/' "$dir/conf" |
 	sed "s|KEY|$dir/key|" >"$dir/sealed"
@@ -155,8 +156,9 @@ check "the warning about it" said "^warning: .*other users can read the key file
 check "the same for programs" status 0 --json -c "$dir/sealed"
 check "the object" said '^{ "starts": true, "silence_ms": [1-9].*"warning", "text": ".*other users'
 chmod 646 "$dir/key"
-check "a key that others can write, with which Corosync 3 runs" status 0 -t -c "$dir/sealed"
-check "the command that mends it" said "^warning: .*can write.*chmod 400 $dir/key"
+check "a key that others can write" status 8 -t -c "$dir/sealed"
+check "the command that mends it" said "^error: .*can write.*chmod 400 $dir/key"
+check "the daemon does not start with it" status 8 "$@" -c "$dir/sealed"
 chmod 400 "$dir/key"
 printf 'totem {\n\tversion: 2\n\tsecauth: on\n\tkey: short\n}\n' >"$dir/short"
 sed -n '/^nodelist/,$p' "$dir/conf" >>"$dir/short"

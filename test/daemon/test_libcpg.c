@@ -34,6 +34,7 @@ config_write(void)
 	ck_assert_ptr_nonnull(file);
 	fprintf(file, "totem {\n version: 2\n cluster_name: %s\n transport: udpu\n}\n"
 	    "nodelist {\n node {\n ring0_addr: 127.0.0.1\n nodeid: 7\n port: %d\n }\n}\n"
+	    "quorum {\n provider: none\n}\n"
 	    "logging {\n to_stderr: yes\n to_syslog: no\n}\n"
 	    "system {\n client_backlog: 33554432\n}\n", instance, 20000 + getpid() % 40000);
 	ck_assert_int_eq(fclose(file), 0);

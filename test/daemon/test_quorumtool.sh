@@ -184,7 +184,7 @@ You cannot change expected votes, corosync is not using votequorum
 END
 
 # --- no provider: every partition has quorum
-daemon_run ''
+daemon_run 'quorum { provider: none }'
 run 0 -s
 grep -q '^Quorum provider:  Not configured$' "$dir/out" || fail "a provider is shown"
 text_wait log 'No quorum provider is configured'

@@ -19,7 +19,7 @@ run()
 printed() { printf "$1" | cmp - "$dir/out"; }
 complained() { [ "$(grep -c . "$dir/err")" -ge 1 ] && grep -q -e "$1" "$dir/err"; }
 
-daemon_start ''
+daemon_start 'quorum { provider: none }'
 
 # --- corosync-cpgtool
 check "no groups" run 0 corosync-cpgtool -d ,

@@ -39,7 +39,7 @@ check "confdb.h and hdb.h agree" runs << 'END'
 int main(void) { return 0; }
 END
 
-daemon_start ''
+daemon_start 'quorum { provider: none }'
 check "confdb" runs -lconfdb << 'END'
 #include <stdio.h>
 #include <corosync/confdb.h>

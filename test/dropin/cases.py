@@ -36,16 +36,17 @@ LOGGING_TO_FILE = "logging", [("to_logfile", "yes"), ("logfile", "/var/log/coros
 # A section is a list of pairs.  The second part of a pair is a value, a section, or None for a
 # line that is written as it is.  Nodes 1 and 2 run.
 BASES = {
-    "knet": [totem(), nodes(3, "10.77.0.{}"), quorum(), LOGGING],
+    "knet": [totem(secauth="off"), nodes(3, "10.77.0.{}"), quorum(), LOGGING],
     "pair": [totem(transport="knet", crypto_cipher="aes256", crypto_hash="sha256"),
              nodes(2, "n{}", "n{}-b"), quorum(two_node="1"), LOGGING_TO_FILE],
     "links": [totem({"linknumber": "0"}, {"linknumber": "1"}, secauth="on", config_version="3",
                     ip_version="ipv4-6", link_mode="passive"),
               nodes(3, "10.77.0.{}", "10.78.0.{}", quorum_votes="1"), quorum(), LOGGING],
-    "ipv6": [totem(), nodes(3, "fd77::{}"), quorum(), LOGGING],
-    "udpu": [totem(transport="udpu"), nodes(3, "10.77.0.{}"), quorum(), LOGGING_TO_FILE],
+    "ipv6": [totem(secauth="off"), nodes(3, "fd77::{}"), quorum(), LOGGING],
+    "udpu": [totem(transport="udpu", secauth="off"), nodes(3, "10.77.0.{}"), quorum(),
+             LOGGING_TO_FILE],
     "udp": [totem({"ringnumber": "0", "bindnetaddr": "10.77.0.0", "mcastaddr": "239.255.1.1",
-                   "mcastport": "5405", "ttl": "1"}, transport="udp"),
+                   "mcastport": "5405", "ttl": "1"}, transport="udp", secauth="off"),
             nodes(3, "10.77.0.{}"), quorum(expected_votes="3"), LOGGING],
 }
 

@@ -29,6 +29,7 @@ def first_error(result):
 def meaning(result):
     said = json.loads(result[1])
     is_encrypted = any("are encrypted with" in report["text"] for report in said["reports"])
+    is_encrypted = said.get("encryption", {}).get("is_on", is_encrypted)
     return {"encrypted": is_encrypted, **{name: said[name] for name in MEANING}}
 
 
@@ -85,11 +86,10 @@ def settings(keys):
 
 
 def timeout_findings(case, theirs, ours):
-    """With quorum or a token line, a node must survive each pause that is below the token."""
+    """A node must survive each pause that is below the token."""
     token = int(theirs["runtime.config.totem.token"])
     timeout = int(ours["runtime.config.totem.silence_timeout"])
-    is_fenced = "totem.token" in theirs or theirs.get("quorum.provider")
-    if is_fenced and timeout < token:
+    if timeout < token:
         return [f"timeout: {case} {timeout} ms is less than the token of {token} ms"]
     return []
 

@@ -56,7 +56,7 @@ configure(unsigned int node, unsigned int count, unsigned int port)
 	if (out == nullptr)
 		fault_fail("configuration: %s", strerror(errno));
 	fprintf(out, "totem {\n\tversion: 2\n\tcluster_name: ft%u\n\ttransport: udpu\n}\n"
-	    "nodelist {\n", port);
+	    "quorum {\n\tprovider: none\n}\nnodelist {\n", port);
 	for (unsigned int i = 1; i <= count; i++)
 		fprintf(out, "\tnode {\n\t\tring0_addr: 127.0.0.%u\n\t\tnodeid: %u\n"
 		    "\t\tport: %u\n\t\tname: n%u\n\t}\n", i, i, port, i);

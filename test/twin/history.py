@@ -20,7 +20,7 @@ def section(name, *lines):
 class History:
     """`steps` has tuples of a time, a step of the script `side`, and its arguments."""
 
-    kinds, sizes, totem = KINDS, (2, 3, 3, 3, 4, 5), ()
+    kinds, sizes, totem = KINDS, (2, 3, 3, 3, 4, 5), ("secauth: off",)
     sizes_of = SIZES
 
     def __init__(self, seed):

@@ -17,6 +17,8 @@ trap 'rm -rf "$dir"' EXIT
 trap 'exit 1' INT TERM
 failure_shows=$dir/out
 failure_mark=$dir/failed
+export COROSYNC_TOTEM_AUTHKEY_FILE="$dir/authkey"
+(umask 277 && head -c 128 /dev/urandom >"$dir/authkey")
 
 run() {		# FILE
 	timeout 20 "$corosync" -t --nodeid 1 -c "$1" >"$dir/out" 2>&1

@@ -273,7 +273,7 @@ START_TEST(encryption_is_never_run_in_clear)
 		"secauth: on\nkey: 0123456789#abcdef'0123456789abcdef \t# ours",
 	};
 	static const char *const clear[] = { "secauth: off", "crypto_cipher: none",
-	    "crypto_hash: none", "crypto_type: none" };
+	    "crypto_hash: none", "secauth: off\ncrypto_type: none" };
 	static const char *const bad[] = { "secauth: perhaps", "crypto_cipher: aes512",
 	    "crypto_hash: sha3", "crypto_type: aes256" };
 
@@ -304,7 +304,7 @@ START_TEST(encryption_is_never_run_in_clear)
 	ck_assert_ptr_null(report_with("without a hash"));
 	read_totem("crypto_cipher: aes256\ncrypto_hash: sha256");
 	ck_assert_ptr_null(report_with("without a hash"));
-	read_totem("keyfile: /etc/corosync/other");
+	read_totem("secauth: off\nkeyfile: /etc/corosync/other");
 	expect(CONFIG_NOTE, "totem.keyfile has no effect: frames are sent in clear");
 	read_totem("secauth: on\nkey: short\nkeyfile: /etc/corosync/other");
 	expect(CONFIG_NOTE, "totem.key has no effect: the key in totem.keyfile is used");
@@ -505,7 +505,7 @@ START_TEST(timing_by_default)
 	ck_assert_uint_eq(config.timing.consensus_ns, 3600 * MS_NS);
 	ck_assert_uint_eq(config.timing.token_retransmit_ns / MS_NS, 714);
 	ck_assert_uint_eq(config.timing.hold_ns / MS_NS, 561);
-	ck_assert_uint_eq(survived_ms(16, ""), 700);
+	ck_assert_uint_eq(survived_ms(16, ""), 18150);
 	ck_assert_uint_eq(config.timing.token_ns, 12100 * MS_NS);
 	ck_assert_uint_eq(config.timing.consensus_ns, 14520 * MS_NS);
 	ck_assert_uint_eq(survived_ms(22, "token: 3000"), 24000);
@@ -551,7 +551,7 @@ START_TEST(timing_checked)
 	    " token (1200 ms)");
 	read_totem("token: 1000\ntoken_retransmit: 1000");
 	expect(CONFIG_WARNING, "t.conf:4: totem.token_retransmit: 1000 ms is accepted only");
-	read_totem("heartbeat_interval: 400");
+	read_totem("heartbeat_interval: 2251");
 	expect(CONFIG_ERROR, "at least twice heartbeat_interval");
 	read_config("totem {\nversion: 2\n}\n" LIST "logging {\nto_logfile: yes\n}\n");
 	expect(CONFIG_WARNING, "t.conf:15: logging.logfile is missing");

@@ -35,7 +35,7 @@ item_note(void *, const struct config_item *item)
 
 /* The text must give exactly these lines. */
 static void
-expect(const char *text, const char *lines)
+expect_exactly(const char *text, const char *lines)
 {
 	ck_assert_int_eq(config_reports_init(&reports), 0);
 	config_init(&config);
@@ -46,6 +46,28 @@ expect(const char *text, const char *lines)
 	ck_assert_str_eq(seen, lines);
 	config_reports_done(&reports);
 }
+
+/* The default provider adds no line. */
+static void
+expect(const char *text, const char *lines)
+{
+	char whole[4096];
+
+	(void) snprintf(whole, sizeof whole, "%s%s",
+	    strstr(text, "provider") == nullptr ? "quorum {\nprovider: none\n}\n" : "", text);
+	expect_exactly(whole, lines);
+}
+
+START_TEST(provider_in_effect)
+{
+	static const char *const votequorum = "quorum.provider (str) = corosync_votequorum\n";
+
+	expect_exactly("", votequorum);
+	expect_exactly("quorum {\nprovider:\n}\n", votequorum);
+	expect_exactly("quorum {\nprovider: corosync_ykd\n}\n", votequorum);
+	expect_exactly("quorum {\nprovider: NONE\n}\n", "");
+}
+END_TEST
 
 START_TEST(types)
 {
@@ -135,6 +157,7 @@ main(void)
 	tcase_set_timeout(tc, 30);
 	suite_add_tcase(suite, tc);
 	tcase_add_test(tc, types);
+	tcase_add_test(tc, provider_in_effect);
 	tcase_add_test(tc, nodes);
 	tcase_add_test(tc, old_node_list);
 	tcase_add_test(tc, unknown_text_stays);

@@ -170,12 +170,12 @@ detection_ms(const char *totem)
 
 START_TEST(longer_token_stretches_the_detector)
 {
-	ck_assert_uint_eq(detection_ms(""), 850);
+	ck_assert_uint_eq(detection_ms(""), 4750);
 	ck_assert_uint_eq(detection_ms("token: 3000"), 4750);
 	ck_assert_uint_eq(detection_ms("token: 5000"), 7750);
 	ck_assert_uint_eq(detection_ms("token: 10000"), 15250);
 	ck_assert_uint_eq(config.timing.heartbeat_ns, 100 * MS_NS);
-	ck_assert_uint_eq(detection_ms("token_coefficient: 5000"), 850);
+	ck_assert_uint_eq(detection_ms("token_coefficient: 5000"), 4750);
 	ck_assert_uint_eq(detection_ms("token: 10000\nsilence_timeout: 700"), 850);
 	ck_assert_uint_eq(detection_ms("token: 10000\nprobe_count: 2\nprobe_interval: 50"), 15200);
 	ck_assert_uint_eq(detection_ms("token: 500"), 1000);
@@ -202,7 +202,7 @@ START_TEST(long_silence_keeps_the_limits)
 	    32000);
 	ck_assert_uint_eq(long_ms("token: 3000\nsilence_timeout: 5000", false), 5000);
 	ck_assert_uint_eq(long_ms("token: 30000", true), 45000);
-	ck_assert_uint_eq(long_ms("silence_timeout: 200", false), 700);
+	ck_assert_uint_eq(long_ms("silence_timeout: 200", false), 4500);
 }
 END_TEST
 

@@ -245,13 +245,13 @@ diff "$dir/wanted" "$dir/out" || {
 	fail "growth without a node list"
 }
 
-# Without a quorum provider, or without any number of votes, each part of a real cluster continues.
+# Without a quorum provider, each part of a real cluster continues.
 voteless() {			# COMMANDS; the configuration is $dir/conf
 	printf '%b' "$1" | "$vqsim" -c "$dir/conf" >"$dir/out" 2>"$dir/errors"
 	[ $? = 2 ] && diff "$dir/wanted" "$dir/out" && return
 	fail "a cluster without votes"
 }
-conf 3 '' | sed '/provider/d' >"$dir/conf"
+conf 3 '' | sed 's/provider:.*/provider: none/' >"$dir/conf"
 cat >"$dir/wanted" <<'END'
 0: nodes 1 2 3; no quorum provider: it continues
 the configuration has no quorum device that can be used
@@ -264,7 +264,7 @@ END
 voteless 'qdevice on 1\nexpected 0 2\nleave 3\nautofence on\nassert on\nup 1:3\n'
 cat >"$dir/conf" <<'END'
 totem { version: 2; transport: udp; interface { bindnetaddr: 10.0.0.0; mcastaddr: 239.1.1.1 } }
-quorum { provider: corosync_votequorum }
+quorum { provider: none }
 END
 cat >"$dir/wanted" <<'END'
 0: nodes 1; no quorum provider: it continues
@@ -274,6 +274,13 @@ partition 0: no quorum provider
 2 partitions continue at the same time
 END
 voteless 'up 1\nwhy\nassert on\nup 1:2\n'
+
+for provider in corosync_votequorum other; do
+	sed "s/none/$provider/" "$dir/conf" >"$dir/refused"
+	"$vqsim" -c "$dir/refused" </dev/null >/dev/null 2>"$dir/errors"
+	[ $? = 1 ] && grep -q -e 'expected_votes is missing' -e 'can be simulated' "$dir/errors" ||
+		fail "$provider without votes is not refused"
+done
 
 "$vqsim" -c "$dir/none" </dev/null >/dev/null 2>"$dir/errors"
 [ $? = 1 ] && grep -q 'cannot be read' "$dir/errors" || {
