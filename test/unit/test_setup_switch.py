@@ -551,6 +551,15 @@ class Files(unittest.TestCase):
         self.assertEqual((node.top / "given/a.deb").read_bytes(), data)
         self.assertLess(max(len(call.args[-1]) for call in host.send.call_args_list), 150000)
 
+    def test_only_a_sample_of_dpkg_is_undone(self):
+        file = self.root / "etc/corosync/corosync.conf"
+        for written, kept in ("sample", "old"), ("from pmxcfs", "from pmxcfs"):
+            self.write(file, "old")
+            with patch.object(debs, "command") as query, debs.configuration_kept(self.root):
+                query.return_value.stdout = f" {file} 5e8ff9bf55ba3508199d22e984129be6"
+                file.write_text(written)
+            self.assertEqual(file.read_text(), kept)
+
     def test_single_file(self):
         (self.root / "program").write_bytes(carrier.program("7"))
         self.assertEqual(must(sys.executable, "-I", str(self.root / "program"), "--version"),

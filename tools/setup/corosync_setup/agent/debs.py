@@ -4,12 +4,15 @@
 import hashlib
 import re
 import shutil
+from contextlib import contextmanager
 from pathlib import Path
+from typing import Iterator
 from urllib.parse import unquote
 
 from .. import Failure
 from ..common.programs import command, must
 from ..common.sides import OTHER, OURS, THEIRS, side_of
+from .files import file_write
 
 CACHE = Path("/var/cache/apt/archives")
 # With this, the packages leave the check of new defaults to the command.
@@ -42,6 +45,21 @@ def missing() -> list[str]:
     report = command("dpkg", "--verify", *installed()).stdout
     return [path for path in re.findall(r"^missing +(/.*)", report, re.M)
             if not OPTIONAL.match(f"{path}/")]
+
+
+@contextmanager
+def configuration_kept(root: Path) -> Iterator[None]:
+    """Even with --force-confold, dpkg replaces the unedited sample of another package."""
+    file = root / "etc/corosync/corosync.conf"
+    before = file.read_bytes() if file.is_file() else None
+    try:
+        yield
+    finally:
+        if before is not None and (after := file.read_bytes()) != before:
+            # pmxcfs may have written the file meanwhile.
+            samples = command("dpkg-query", "-Wf", "${Conffiles}", "corosync").stdout
+            if hashlib.md5(after, usedforsecurity=False).hexdigest() in samples:
+                file_write(file, before, file.stat().st_mode & 0o7777)
 
 
 def needs(files: list[Path]) -> list[str]:

@@ -169,8 +169,9 @@ class Store:
         self.divert(True)
         # Our libraries break the distribution's daemon, so it leaves first and returns last.
         files = sorted((self.top / side).glob("*.deb"), reverse=side == THEIRS)
-        _dpkg("--install", "--force-confold", "--auto-deconfigure",
-              *map(str, [*self.top.glob("needed/*.deb"), *files]))
+        with debs.configuration_kept(self.root):
+            _dpkg("--install", "--force-confold", "--auto-deconfigure",
+                  *map(str, [*self.top.glob("needed/*.deb"), *files]))
 
     def release(self, side: str) -> None:
         """Also removes the packages that the other side lacks, as the last step.

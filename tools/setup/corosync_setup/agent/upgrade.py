@@ -101,7 +101,7 @@ class Upgrader:
         """After a power failure within dpkg, apt demands that dpkg first completes what it can."""
         if any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
             command_within(None, "dpkg", "--force-confold", "--configure", "--pending", **QUIET)
-        with self._defaults_written():
+        with self._defaults_written(), debs.configuration_kept(Path("/")):
             self._apt(**ALL_STOPPED if all_are_stopped else {})
         must("systemctl", "daemon-reload")
         Store(Path("/")).upgraded(self.given)
