@@ -30,6 +30,7 @@ BuildRequires:  python3 >= 3.11
 BuildRequires:  systemd-rpm-macros
 Requires:       corosynclib%{?_isa} = %{version}-%{release}
 Requires:       python3 >= 3.11
+Requires(pre):  findutils gawk
 Recommends:     openssh-clients
 %{?systemd_requires}
 
@@ -44,6 +45,7 @@ end.  corosync-top offers metrics for monitoring.
 
 %package -n corosynclib
 Summary:        Libraries of the cluster executive
+Requires(pre):  findutils gawk
 Conflicts:      corosync < 3.99
 # SUSE uses the names corosync-libs and corosync-devel.
 Provides:       corosync-libs = %{version}-%{release}

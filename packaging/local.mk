@@ -2,7 +2,8 @@
 # "make deb" makes Debian packages in deb/ of the build directory, which apt can use as a repository.
 EXTRA_DIST += debian/changelog debian/control debian/copyright debian/rules debian/source/format \
 	debian/corosync.conf debian/corosync.dirs debian/corosync.init debian/corosync.install \
-	debian/corosync.postinst debian/corosync.postrm debian/corosync.prerm \
+	debian/corosync.postinst debian/corosync.postrm debian/corosync.preinst.tail \
+	debian/corosync.prerm \
 	debian/corosync-doc.examples debian/corosync-doc.install debian/corosync-vqsim.install
 deb_libraries = libcfg7 libcmap4 libconfdb4 libcorosync-client1 libcorosync-common4 libcpg4 \
 	libcorosync-replica1 libquorum5 libsam4 libvotequorum8

@@ -1,15 +1,21 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The scripts of the packages never stop a running daemon if the new one would not start, and
-refuse to replace a version before 0.6.0.
+"""The scripts of the packages never stop a running daemon if the new one would not start.  They
+refuse to replace a version before 0.6.0, or one whose file gets another meaning.  dpkg tells a
+configured file from the sample, and loses none.
 
 The scripts run with their paths moved into a temporary directory.  The daemon of this build
 checks the files, and the service manager is a mock.  dpkg and apt install stand-in packages into
 another temporary directory.  test/package has the tests with real packages.
+
+Environment:  FILE_COUNT  how many files are drawn for the comparison with release 0.6.0
+              RELEASED    the directory of the releases that the upgrade tests have built
 """
+import json
 import mmap
 import os
+import random
 import re
 import shutil
 import subprocess
@@ -28,13 +34,23 @@ nodelist {
         ring0_addr: 127.0.0.1
     }
 }
+quorum {
+    provider: corosync_votequorum
+}
 """
+SAMPLE = (TOP / "debian/corosync.conf").read_text()
 BROKEN = GOOD + "}\n"
 ENCRYPTED = GOOD.replace("version: 2", "version: 2\ncrypto_cipher: aes256\ncrypto_hash: sha256")
+SILENT = GOOD.replace("127.0.0.1", "203.0.113.251")
+CLEAR = SILENT.replace("version: 2", "version: 2\ncrypto_cipher: none\ncrypto_hash: none")
+RELEASE = Path(os.environ.get("RELEASED", "test/cluster/released"), "a20f7210").resolve()
 MOVED = r"/etc/|/run/|/usr/share/corosync|/usr/sbin/corosync|/usr/bin/pmxcfs"
 RESTART = "deb-systemd-invoke restart corosync.service"
 STALE = "stale-programs"
 OVERRIDE = {"COROSYNC_ALL_NODES_STOPPED": "yes"}
+CONFIRMED = {"COROSYNC_NEW_DEFAULTS": "yes"}
+STEPS = {"encryption": "crypto_cipher: none", "provider": "provider: none", "key": "chmod 400",
+         "watchdog": "resources.watchdog_device"}
 TOO_OLD = [f"3.99+0.{minor}.0-1" for minor in range(1, 6)]
 NEW_ENOUGH = "3.1.7-1", "3.1.9-pve1", "3.99+0.6.0-1", "3.99+0.6.0-1+mine1", "3.99+0.10.0-1"
 # The text of the option -v in the programs.
@@ -47,7 +63,29 @@ CONTROL = {fields["Package"]: fields for part in (TOP / "debian/control").read_t
 LIBRARIES = [name for name, fields in CONTROL.items() if fields.get("Section") == "libs"]
 
 
-class Scripts(unittest.TestCase):
+def package_build(tree: Path, name: str, version: str, files: dict[str, str],
+                  relations: str = "") -> str:
+    control = (f"Package: {name}\nVersion: {version}\nArchitecture: all\n{relations}"
+               "Maintainer: none\nDescription: none\n")
+    for path, text in {"DEBIAN/control": control, **files}.items():
+        (tree / path).parent.mkdir(parents=True, exist_ok=True)
+        (tree / path).write_text(text)
+        (tree / path).chmod(0o755 if text.startswith("#!") else 0o644)
+    (tree / "DEBIAN").chmod(0o755)
+    subprocess.run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", tree, f"{tree}.deb"],
+                   check=True, stdout=subprocess.DEVNULL)
+    return f"{tree}.deb"
+
+
+def dpkg_in(root: Path) -> list[str]:
+    (root / "var/lib/dpkg").mkdir(parents=True)
+    (root / "var/lib/dpkg/status").touch()
+    return ["dpkg", f"--root={root}", f"--log={root}/log", "--force-not-root",
+            "--force-script-chrootless", "--force-unsafe-io", "--force-bad-path",
+            "--refuse-confold,confdef,confnew"]
+
+
+class Machine(unittest.TestCase):
     def setUp(self):
         self.root = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.root)
@@ -58,7 +96,8 @@ class Scripts(unittest.TestCase):
         spec = (TOP / "packaging/corosync.spec").read_text().replace("%{_datadir}", "/usr/share")
         self.script("posttrans", "#!/bin/sh\n" + re.search(r"%posttrans\n(.*?)\n\n", spec, re.S)[1])
         self.script("usr/share/corosync/restart-check", re.sub(
-            "#!.*", "#!/usr/bin/env python3", (TOP / "packaging/restart-check").read_text(), 1))
+            "#!.*", "#!/usr/bin/env -S python3 -B",
+            (TOP / "packaging/restart-check").read_text(), 1))
         for path in "bin/deb-systemd-invoke", "bin/invoke-rc.d", f"usr/share/corosync/{STALE}":
             self.program(path, f'echo "${{0##*/}}" "$@" >> {self.root}/calls')
         # As in systemd, the properties of the new unit are visible only after a reload.
@@ -69,6 +108,9 @@ class Scripts(unittest.TestCase):
             export COROSYNC_MAIN_CONFIG_FILE="${{COROSYNC_MAIN_CONFIG_FILE-{self.conf}}}"
             exec {Path("corosync").resolve()} --run-dir {self.root}/run "$@\"""")
         self.program("etc/init.d/corosync", "exit 1")
+        self.program("bin/corosync-cmapctl", f"cat {self.write('keys', '')}")
+        (self.root / "usr/share/corosync/corosync_setup").symlink_to(
+            TOP / "tools/setup/corosync_setup")
         self.broken = self.write("broken.conf", BROKEN)
         self.unit()
 
@@ -79,8 +121,12 @@ class Scripts(unittest.TestCase):
         path.chmod(mode)
         return path
 
+    def moved(self, text: str) -> str:
+        return re.sub(MOVED, lambda found: f"{self.root}{found[0]}",
+                      text.replace("${DPKG_ROOT-}", ""))
+
     def script(self, name, text):
-        self.write(name, re.sub(MOVED, lambda found: f"{self.root}{found[0]}", text), 0o755)
+        self.write(name, self.moved(text), 0o755)
 
     def program(self, name, text):
         self.write(name, f"#!/bin/sh\n{text}\n", 0o755)
@@ -94,6 +140,15 @@ class Scripts(unittest.TestCase):
                    + "".join(f"EnvironmentFiles={self.root}/etc/{name} (ignore_errors=yes)\n"
                              for name in ("default/corosync", "sysconfig/corosync", "more/*")))
 
+    def refusal(self, word, **environment):
+        done = subprocess.run([self.root / "version-check", word], capture_output=True, text=True,
+                              env={"PATH": f"{self.root}/bin:{os.environ['PATH']}",
+                                   **environment})
+        self.assertEqual(done.returncode, int(bool(done.stderr)), done.stderr)
+        return done.stderr
+
+
+class Scripts(Machine):
     def calls(self, script="postinst", words=("configure", "3.1.7-1")):
         calls = self.write("calls", "")
         done = subprocess.run([self.root / script, *words], capture_output=True, text=True,
@@ -116,7 +171,7 @@ class Scripts(unittest.TestCase):
     def test_a_refused_file_does_not(self):
         self.conf.write_text(BROKEN)
         for action in "configure", "abort-upgrade", "abort-deconfigure", "abort-remove":
-            self.assert_keeps(f"{self.conf}:11", "postinst", (action, "3.99+0.6.0-1"))
+            self.assert_keeps(f"{self.conf}:14", "postinst", (action, "3.99+0.6.0-1"))
         self.assertIn("complete the upgrade", self.said)
         self.assertNotIn("Corosync 3", self.said)
 
@@ -131,9 +186,16 @@ class Scripts(unittest.TestCase):
         self.assert_restarts()
 
     def test_a_daemon_that_would_wait_is_no_replacement(self):
-        self.conf.write_text(GOOD.replace("127.0.0.1", "203.0.113.251").replace(
+        self.conf.write_text(CLEAR.replace(
             "nodelist {", "nodelist {\nnode {\nnodeid: 2\nring0_addr: 203.0.113.252\n}"))
         self.assert_keeps("would wait")
+
+    def test_a_program_that_would_end_keeps_the_daemon(self):
+        for policy in "restart quorum", "quit":
+            self.write("keys", f"resources.process.7.policy (str) = {policy}\n")
+            self.assert_restarts()
+        self.write("keys", "resources.process.7.policy (str) = quit quorum\n")
+        self.assert_keeps("(process 7) has SAM's policy QUORUM_QUIT")
 
     def test_the_advice_over_corosync_3(self):
         self.conf.write_text(BROKEN)
@@ -173,7 +235,7 @@ class Scripts(unittest.TestCase):
             with self.subTest(command):
                 self.unit(command, WorkingDirectory=self.root,
                           Environment='NAME=broken "OPTIONS=-c broken.conf"')
-                self.assert_keeps("broken.conf:11")
+                self.assert_keeps("broken.conf:14")
 
     def test_a_failed_check_does_not_restart(self):
         self.unit(User="no-such-user")
@@ -223,12 +285,6 @@ class Scripts(unittest.TestCase):
         path.unlink()
         return daemon.pid
 
-    def refusal(self, word, **environment):
-        done = subprocess.run([self.root / "version-check", word], capture_output=True, text=True,
-                              env={"PATH": f"{self.root}/bin:{os.defpath}", **environment})
-        self.assertEqual(done.returncode, int(bool(done.stderr)), done.stderr)
-        return done.stderr
-
     def test_a_daemon_before_0_6_0_is_not_restarted(self):
         for banner in OLD_BANNERS:
             self.unit(MainPID=self.daemon_start(banner))
@@ -246,7 +302,7 @@ class Scripts(unittest.TestCase):
                 self.program("bin/systemctl", f'[ "$SYSTEMD_OFFLINE" = 1 ] || echo {of_unit}')
                 self.write("run/corosync.pid", f"{of_file}\n")
                 for word in "upgrade", "2":
-                    said = self.refusal(word, SYSTEMD_OFFLINE="1", **OVERRIDE)
+                    said = self.refusal(word, SYSTEMD_OFFLINE="1", **OVERRIDE, **CONFIRMED)
                     self.assertEqual("is running on this node" in said, banner in OLD_BANNERS)
                 self.assertEqual(self.refusal("abort-upgrade"), "")
 
@@ -254,9 +310,9 @@ class Scripts(unittest.TestCase):
         self.program("bin/systemctl", "echo 0")
         for version in "0.1.0", "3.99+0.2.0", "3.99+0.5.0", "3.99+0.6.0", "3.99+0.10.0", "3.1.9":
             self.program("usr/sbin/corosync", f'echo "{BANNER.format(version)}"')
-            self.assertEqual(f"Version {version} is installed" in self.refusal("2"),
+            self.assertEqual(f"Version {version} is installed" in self.refusal("2", **CONFIRMED),
                              version in ("0.1.0", "3.99+0.2.0", "3.99+0.5.0"))
-            self.assertEqual(self.refusal("2", **OVERRIDE), "")
+            self.assertEqual(self.refusal("2", **OVERRIDE, **CONFIRMED), "")
         (self.root / "usr/sbin/corosync").unlink()
         self.assertEqual(self.refusal("1"), "")
 
@@ -264,6 +320,328 @@ class Scripts(unittest.TestCase):
         spec = (TOP / "packaging/corosync.spec").read_text()
         self.assertCountEqual(re.findall(r"^%pre(.*) -f packaging/version-check$", spec, re.M),
                               re.findall(r"^%files(.*)", spec, re.M))
+        self.assertNotIn("%", (TOP / "packaging/version-check").read_text())
+
+
+def file_draw(draw: random.Random, key: str) -> tuple[str, bool]:
+    """Returns a file in the spellings that 0.6.0 accepts, and whether it names a watchdog."""
+    def name(word: str) -> str:
+        return draw.choice([word] * 6 + [word.title()])
+
+    def line(key: str, value: str) -> str:
+        value = draw.choice([value] * 4 + [f'"{value}"'])
+        return f"{name(key)}: {value}" + draw.choice([""] * 4 + [" # secauth: on", "\r"])
+
+    def some(chance: float, key: str, *values: str) -> list[str]:
+        return [line(key, draw.choice(values))
+                for likely in (chance, chance / 8) if draw.random() < likely]
+
+    def section(word: str, lines: list[str]) -> list[str]:
+        if len(lines) == 1 and not re.search("[#\r]|: $", lines[0]):
+            return [draw.choice(["{} {{ {} }}", "{} {{\n{}\n}}"]).format(name(word), lines[0])]
+        return [name(word) + draw.choice([" {", " {", "{", "\n{"]), *lines, "}"]
+
+    addresses = draw.choice([
+        ["127.0.0.1"], ["localhost"], ["::1"], ["[0:0::1]"], ["127.0.0.1", "127.0.3.2"],
+        ["203.0.113.1"], ["203.0.113.1", "203.0.113.2"], ["2001:db8::1"], ["1::1", "::11"]])
+    shape = draw.choice(["nodes", "nodes", "members", "multicast"])
+    totem = ["version: 2", "cluster_name: test", "# crypto_cipher: none",
+             *some(.15, "secauth", "on", "off", "No", ""),
+             *some(.2, "crypto_cipher", "none", "aes256", ""),
+             *some(.15, "crypto_hash", "NONE", "sha256", ""), *some(.1, "crypto_type", "nss"),
+             *some(.1, "cryptocipher", "none"), *some(.15, "key", "k" * 200),
+             *some(.15, "keyfile", key)]
+    link = [line("bindnetaddr", draw.choice(["127.0.0.0", "127.0.0.0/8", "203.0.113.0", "lo"])),
+            *some(.2, "broadcast", "yes", "no", "On")]
+    lines = []
+    if shape == "nodes":
+        second = draw.choice([[]] * 4 + [["127.0.1.{}"], ["198.51.100.{}"]])
+        lines += section("nodelist", [each for i, address in enumerate(addresses, 1) for each in
+                                      section("node", [
+                                          f"nodeid: {i}", line("ring0_addr", address),
+                                          *(line("ring1_addr", a.format(i)) for a in second)])])
+        totem += some(.2, "transport", "udp", "udpu", "knet")
+        totem += section("interface", link) if draw.random() < .3 else []
+    elif shape == "members":
+        totem += [*some(.8, "transport", "udpu", "UDPU", "udp"), *section("interface", link + [
+            each for address in addresses
+            for each in section("member", [line("memberaddr", address)])])]
+    else:
+        totem += [*some(.3, "transport", "udp"), *section("interface", link)]
+    quorum = some(.7, "provider", *["corosync_votequorum"] * 6, "Corosync_VoteQuorum", "none",
+                  "None", "corosync_ykd", "corosync_votequorom", "votequorum", "testquorum", "")
+    quorum += some(.3, "expected_votes", "3", "0")
+    lines += section("totem", totem) + (section("quorum", quorum) if quorum else [])
+    device = draw.choice([None] * 8 + ["off", "OFF", "", "/nonexistent/watchdog"])
+    if device is not None:
+        lines += section("resources", [line("watchdog_device", device)])
+    return "\n".join(lines) + "\n", "/" in (device or "")
+
+
+class Refusals(Machine):
+    def steps(self, **environment: str) -> set[str]:
+        said = self.refusal("2", **environment)
+        named = {case for case, text in STEPS.items() if text in said}
+        self.assertEqual(bool(said), bool(named), said)
+        return named
+
+
+@unittest.skipUnless((RELEASE / "built").exists(), "The upgrade tests have not built the release.")
+class OverTheRelease(Refusals):
+    def setUp(self) -> None:
+        super().setUp()
+        self.script("usr/share/corosync/restart-check",
+                    (RELEASE / "packaging/restart-check").read_text())
+        self.key = self.write("etc/corosync/authkey", "k" * 256)
+        self.variables = " ".join(f"{name}=${{{name}-{path}}}" for name, path in (
+            ("COROSYNC_TOTEM_AUTHKEY_FILE", self.key), ("COROSYNC_MAIN_CONFIG_FILE", self.conf)))
+        self.program("usr/sbin/corosync", f"""{self.variables} exec {RELEASE}/corosync \\
+            --run-dir {self.root}/run "$@\"""")
+        self.program("bin/systemctl", f"""cd {self.root}; case $* in
+            *daemon-reload) cp unit loaded ;; *NeedDaemonReload*) cmp -s unit loaded || echo yes ;;
+            *--property*) [ "$SYSTEMD_OFFLINE" = 1 ] || cat loaded ;; esac""")
+        self.unit(MainPID=0)
+
+    def view_of(self, daemon: Path) -> dict:
+        line = f"{self.variables} {daemon} --json --run-dir {self.root}/run -e {self.root}/none"
+        return json.loads(subprocess.run(line, shell=True, capture_output=True).stdout)
+
+    def differences(self, names_watchdog: bool) -> set[str]:
+        old, new = self.view_of(RELEASE / "corosync"), self.view_of(Path("corosync").resolve())
+        if not old["starts"]:
+            return set()
+        provider = ("corosync_votequorum" if old["quorum"] else
+                    "testquorum" if "only for tests" in str(old["reports"]) else "none")
+        is_silent = new["encryption"]["is_default"]
+        is_exposed = new["encryption"]["key_file"] and self.key.stat().st_mode & 0o022
+        found = {case for case, holds in {
+            "encryption": is_silent and not new["on_loopback"],
+            "provider": new["provider"]["name"] != provider,
+            "key": is_exposed and not is_silent, "watchdog": names_watchdog
+        }.items() if holds}
+        # On loopback, a key that was not in use matters to no other machine.
+        self.assertTrue(found or new["starts"] or is_silent and is_exposed, new["reports"])
+        return found
+
+    def test_the_package_refuses_just_where_the_daemons_differ(self) -> None:
+        seen = []
+        for seed in range(int(os.environ.get("FILE_COUNT", 40))):
+            draw = random.Random(seed)
+            text, names_watchdog = file_draw(draw, str(self.key))
+            self.conf.write_text(text)
+            self.key.chmod(draw.choice([0o400, 0o644, 0o660, 0o602]))
+            with self.subTest(seed=seed):
+                seen.append(self.differences(names_watchdog))
+                self.assertEqual(self.steps(), seen[-1], text)
+        self.assertIn(set(), seen)
+        self.assertEqual(set().union(*seen), set(STEPS))
+
+    def test_the_confirmations(self) -> None:
+        self.conf.write_text(SILENT.replace("votequorum", "ykd")
+                             + "resources {\nwatchdog_device: /nonexistent/watchdog\n}\n")
+        self.assertEqual(self.steps(), {"encryption", "provider", "watchdog"})
+        self.assertEqual(self.steps(**OVERRIDE), {"watchdog"})
+        self.assertEqual(self.steps(**CONFIRMED), set())
+
+    def test_the_file_of_the_service_counts(self) -> None:
+        self.assertEqual(self.steps(), set())
+        silent = self.write("silent.conf", SILENT)
+        self.unit(f"DAEMON -f --config={silent}", MainPID=0)
+        self.assertEqual(self.steps(SYSTEMD_OFFLINE="1"), {"encryption"})
+        (self.root / "run/systemd/system").rmdir()
+        self.assertEqual(self.steps(), set())
+        self.write("etc/default/corosync", f"OPTIONS='-c {silent}'\n")
+        self.assertEqual(self.steps(), {"encryption"})
+        silent.unlink()
+        self.assertEqual(self.steps(), set())
+
+    def test_an_engine_from_elsewhere_is_a_provider(self) -> None:
+        self.conf.write_text(CLEAR.replace("corosync_votequorum", "Mine"))
+        self.unit("DAEMON -f -e engines", WorkingDirectory=self.root, MainPID=0)
+        self.assertEqual(self.steps(), {"provider"})
+        self.write("engines/Mine.so", "")
+        self.assertEqual(self.steps(), set())
+
+
+class OverTheDistribution(Refusals):
+    def steps_with(self, text: str, version: str = "3.1.9", features: str = "watchdog") -> set[str]:
+        self.program("usr/sbin/corosync", f"""echo "Corosync Cluster Engine, version '{version}'"
+            echo "Built-in features: dbus {features}\"""")
+        self.conf.write_text(text)
+        return self.steps()
+
+    def test_encryption(self) -> None:
+        self.assertEqual(self.steps_with(SILENT), {"encryption"})
+        self.assertEqual(self.steps(**OVERRIDE), set())
+        self.assertEqual(self.steps(**CONFIRMED), set())
+        self.assertEqual(self.steps_with(SILENT.replace("version: 2", "# secauth: on")),
+                         {"encryption"})
+        self.assertEqual(self.steps_with(SILENT, "3.2.0"), set())
+        for text in GOOD, CLEAR, SILENT.replace("version: 2", "secauth:on"):
+            self.assertEqual(self.steps_with(text), set())
+
+    def test_provider(self) -> None:
+        self.assertEqual(self.steps_with(CLEAR.replace("provider", "#")), {"provider"})
+
+    def test_watchdog(self) -> None:
+        text = CLEAR + "resources {\nwatchdog_device: /nonexistent/watchdog\n}\n"
+        self.assertEqual(self.steps_with(text), set())
+        self.assertEqual(self.steps_with(text, features="snmp"), {"watchdog"})
+
+    def test_key(self) -> None:
+        self.write("etc/corosync/authkey", "k" * 256, 0o666)
+        self.assertEqual(self.steps_with(ENCRYPTED), {"key"})
+        self.assertEqual(self.steps_with(CLEAR), set())
+        self.assertEqual(self.steps_with(ENCRYPTED.replace("version: 2", "key: secret")), set())
+
+    def test_the_file_of_the_service_counts(self) -> None:
+        silent = self.write("silent.conf", SILENT)
+        self.write("etc/sysconfig/corosync", f'#OPTIONS="-c {silent}"\n')
+        self.assertEqual(self.steps_with(CLEAR), set())
+        self.write("etc/sysconfig/corosync", f'COROSYNC_OPTIONS="-c {silent}"\n')
+        self.assertEqual(self.steps(), {"encryption"})
+
+
+@unittest.skipUnless(shutil.which("dpkg"), "dpkg is not installed.")
+class Conffile(Machine):
+    """dpkg runs the real scripts of a package that has only the sample."""
+
+    PATH = "etc/corosync/corosync.conf"
+    THEIRS = GOOD.replace("test", "debian")
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.conf.unlink()
+        self.old = Path(f"{self.conf}.dpkg-old")
+        self.dpkg = dpkg_in(self.root)
+        self.program("usr/share/corosync/restart-check", "exit 0")
+        scripts = {f"DEBIAN/{name}": self.moved(text).replace(" /var/", f" {self.root}/var/")
+                   for name, text in {
+            "preinst": (TOP / "packaging/version-check").read_text()
+            + (TOP / "debian/corosync.preinst.tail").read_text(),
+            "postinst": (TOP / "debian/corosync.postinst").read_text(),
+            "postrm": (TOP / "debian/corosync.postrm").read_text()}.items()}
+        places = re.findall(r"^debian/corosync.conf (.*)",
+                            (TOP / "debian/corosync.install").read_text(), re.M)
+        self.ours = self.package("3.99+0.99.0-1", {
+            **scripts, **{f"{place}/corosync.conf": SAMPLE for place in places}})
+
+    def package(self, version: str, files: dict[str, str]) -> str:
+        """debhelper makes each file in /etc a conffile."""
+        listed = "".join(f"/{path}\n" for path in files if path.startswith("etc/"))
+        return package_build(self.root / version, "corosync", version,
+                             {**files, "DEBIAN/conffiles": listed})
+
+    def run_dpkg(self, *words: str, answer: str = "") -> int:
+        calls = self.write("calls", "")
+        done = subprocess.run([*self.dpkg, *words], input=answer, capture_output=True, text=True,
+                              env={"PATH": f"{self.root}/bin:{os.environ['PATH']}", **CONFIRMED})
+        self.said = done.stdout + done.stderr
+        self.acts = re.findall(r"invoke (\w+)", calls.read_text())
+        return done.returncode
+
+    def install(self, package: str, *options: str, answer: str = "") -> None:
+        """Fails if dpkg asks without an answer being given."""
+        self.assertEqual(self.run_dpkg(*options, "--install", package, answer=answer), 0, self.said)
+
+    def begin_with(self, origin: str, text: str | None) -> None:
+        self.doCleanups()
+        self.setUp()
+        if origin == "release":
+            self.install(self.package("3.99+0.6.0-1", {}))
+        elif origin == "distribution":
+            self.install(self.package("3.1.7-1", {self.PATH: self.THEIRS}))
+        self.conf.unlink(missing_ok=True)
+        if text is not None:
+            self.conf.write_text(text)
+
+    def assert_has(self, text: str | None, acts: list[str]) -> None:
+        self.assertEqual((self.conf.read_text() if self.conf.exists() else None, self.acts),
+                         (text, acts), self.said)
+        self.assertFalse([*self.conf.parent.glob("*.dpkg-[ab]*")])
+        self.run_dpkg("--verify", "corosync")
+        self.assertEqual(bool(re.search(f" /{self.PATH}$", self.said, re.M)), text != SAMPLE)
+
+    def test_the_sample_leaves_encryption_and_timeouts_alone(self) -> None:
+        self.assertNotRegex(SAMPLE, "crypto_|secauth|token|timeout")
+
+    def test_the_life_of_a_new_installation(self) -> None:
+        self.install(self.ours)
+        self.assert_has(SAMPLE, ["start"])
+        self.install(self.ours)
+        self.assert_has(SAMPLE, ["restart"])
+        self.conf.write_text(CLEAR)
+        self.assertEqual(self.run_dpkg("--remove", "corosync"), 0)
+        self.install(self.ours)
+        self.assert_has(CLEAR, ["restart"])
+        self.conf.unlink()
+        self.install(self.ours)
+        self.assert_has(None, ["restart"])
+        self.install(self.ours, "--force-confmiss")
+        self.assert_has(SAMPLE, [])
+        self.assertEqual(self.run_dpkg("--purge", "corosync"), 0)
+        self.assertFalse([*self.root.glob("etc/corosync/*")])
+
+    def test_a_configured_file_stays_unless_that_is_the_answer(self) -> None:
+        for origin in "nothing", "release", "distribution":
+            act = "start" if origin == "nothing" else "restart"
+            with self.subTest(origin):
+                self.begin_with(origin, CLEAR)
+                self.assertNotEqual(self.run_dpkg("--install", self.ours), 0)
+                self.assertEqual((self.conf.read_text(), self.acts), (CLEAR, []))
+                self.assertEqual(self.run_dpkg("--configure", "corosync", answer="\n"), 0)
+                self.assert_has(CLEAR, [act])
+                self.begin_with(origin, CLEAR)
+                self.install(self.ours, "--force-confold")
+                self.assert_has(CLEAR, [act])
+                self.begin_with(origin, CLEAR)
+                for answer in "y\n", "":
+                    self.install(self.ours, answer=answer)
+                    self.assertIn(f"mv {self.old} {self.conf}", self.said)
+                    self.assert_has(SAMPLE, [])
+                self.old.replace(self.conf)
+                self.install(self.ours)
+                self.assert_has(CLEAR, ["restart"])
+
+    def test_the_release_is_upgraded_without_a_question(self) -> None:
+        for text in SAMPLE, None:
+            self.begin_with("release", text)
+            self.install(self.ours)
+            self.assert_has(text, ["restart"])
+
+    def test_the_sample_of_the_distribution_stays_under_a_running_daemon(self) -> None:
+        self.begin_with("distribution", self.THEIRS)
+        self.install(self.ours)
+        self.assert_has(self.THEIRS, ["restart"])
+        self.begin_with("distribution", self.THEIRS)
+        self.program("bin/systemctl", "exit 3")
+        self.install(self.ours)
+        self.assert_has(SAMPLE, [])
+        self.assertEqual(self.old.read_text(), self.THEIRS)
+
+    def test_a_deleted_file_of_the_distribution(self) -> None:
+        for answer, text, acts in ("n\n", None, ["restart"]), ("y\n", SAMPLE, []):
+            self.begin_with("distribution", None)
+            self.install(self.ours, answer=answer)
+            self.assert_has(text, acts)
+
+    def test_the_way_back(self) -> None:
+        for version, files in ("3.99+0.6.0-1", {}), ("3.1.7-1", {self.PATH: self.THEIRS}):
+            self.begin_with("nothing", CLEAR)
+            self.install(self.ours, "--force-confold")
+            self.install(self.package(version, files), "--force-confold")
+            self.assertEqual(self.conf.read_text(), CLEAR)
+            self.install(self.ours, "--force-confold")
+            self.assert_has(CLEAR, ["restart"])
+
+    def test_proxmox_gets_no_sample(self) -> None:
+        for sign in "etc/pve/x", "usr/bin/pmxcfs":
+            self.begin_with("nothing", None)
+            self.write(sign, "")
+            self.install(self.ours)
+            self.assert_has(None, ["start"])
+            self.install(self.ours, "--force-confmiss")
+            self.assert_has(None, ["restart"])
 
 
 @unittest.skipUnless(shutil.which("apt-get"), "apt is not installed.")
@@ -291,30 +669,17 @@ class Installations(unittest.TestCase):
 
     @classmethod
     def package(cls, name, version, relations, script, text):
-        tree = Path(tempfile.mkdtemp(dir=cls.top))
-        (tree / "DEBIAN").mkdir()
-        (tree / "DEBIAN").chmod(0o755)
-        (tree / "DEBIAN/control").write_text(
-            f"Package: {name}\nVersion: {version}\nArchitecture: all\n{relations}"
-            "Maintainer: none\nDescription: none\n")
-        (tree / "DEBIAN" / script).write_text(text)
-        (tree / "DEBIAN" / script).chmod(0o755)
-        (tree / f"{name}.version").write_text(version)
-        (tree / f"{name}.conf").touch()
-        (tree / "DEBIAN/conffiles").write_text(f"/{name}.conf\n")
-        subprocess.run(["dpkg-deb", "-Znone", "--root-owner-group", "--build", tree, f"{tree}.deb"],
-                       check=True, stdout=subprocess.DEVNULL)
-        return f"{tree}.deb"
+        return package_build(Path(tempfile.mkdtemp(dir=cls.top)), name, version, {
+            f"DEBIAN/{script}": text, f"{name}.version": version, f"{name}.conf": "",
+            "DEBIAN/conffiles": f"/{name}.conf\n"}, relations)
 
     def system_make(self, version=None):
         """The postinst of each release restarts the daemon, also after a failed upgrade."""
         self.root = Path(tempfile.mkdtemp(dir=self.top))
-        for path in ("var/lib/dpkg", "var/cache/apt/archives/partial", "var/log/apt",
-                     "etc/apt/apt.conf.d", "etc/apt/preferences.d"):
+        for path in ("var/cache/apt/archives/partial", "var/log/apt", "etc/apt/apt.conf.d",
+                     "etc/apt/preferences.d"):
             (self.root / path).mkdir(parents=True)
-        (self.root / "var/lib/dpkg/status").touch()
-        self.dpkg = ["dpkg", f"--root={self.root}", f"--log={self.root}/log", "--force-not-root",
-                     "--force-script-chrootless", "--force-unsafe-io", "--force-bad-path"]
+        self.dpkg = dpkg_in(self.root)
         (self.root / "apt.conf").write_text(
             f'Dir "{self.root}"; Dpkg::Use-Pty "false";\n'
             + "".join(f'DPkg::Options:: "{option}";\n' for option in self.dpkg[1:]))
@@ -358,6 +723,15 @@ class Installations(unittest.TestCase):
                     self.assert_has(version)
                     self.assertEqual((self.root / "corosync.ran").read_text(), "configure\n")
 
+    def test_a_refusal_over_0_6_0_restarts_nothing(self):
+        self.new = [self.package(name, self.NEW, self.relations(name), "preinst",
+                                 "#!/bin/sh\nexit 1\n") for name in ("corosync", *LIBRARIES)]
+        self.system_make(version := "3.99+0.6.0-1")
+        for installs in self.apt_installs, self.dpkg_installs:
+            self.assertFalse(installs())
+            self.assert_has(version)
+            self.assertEqual((self.root / "corosync.ran").read_text(), "configure\n")
+
     def test_a_private_build_before_0_6_0_stays_installed(self):
         self.system_make(version := "3.99+0.5.0-1+mine1")
         self.assertFalse(self.apt_installs())
@@ -374,6 +748,8 @@ class Installations(unittest.TestCase):
             for installs in self.apt_installs, self.dpkg_installs:
                 with self.subTest(version=version, tool=installs.__name__):
                     self.system_make(version)
+                    # Unlike apt, dpkg does not find the order that Conflicts demands.
+                    self.new = type(self).new[::-1 if version == "3.99+0.6.0-1" else 1]
                     self.assertTrue(installs(), self.said)
                     self.assert_has(self.NEW)
 
