@@ -66,22 +66,41 @@ daemon_on_engine_log(void *host, const char *subsystem, int priority, const char
 	daemon_on_log(host, subsystem, priority, text);
 }
 
+/* True: an engine asks for time, and `again` will be called. */
+static bool
+leave_waits(struct daemon *d, bool local, qb_loop_timer_dispatch_fn again)
+{
+	qb_loop_timer_handle timer;
+
+	return d->shell != nullptr && !d->stopping && d->engines != nullptr
+	    && clock_now_ns() < d->leave_ns && !engines_let_leave(d->engines, local)
+	    && qb_loop_timer_add(d->loop, QB_LOOP_HIGH, LEAVE_AGAIN_NS, d, again, &timer) == 0;
+}
+
 /* The others first: they must not wait for our cleaning up. */
 static void
 leave_try(void *data)
 {
 	struct daemon *d = data;
-	const bool is_in_ring = d->shell != nullptr && !d->stopping;
-	qb_loop_timer_handle timer;
 
-	if (is_in_ring && d->engines != nullptr && clock_now_ns() < d->leave_ns
-	    && !engines_let_leave(d->engines)
-	    && qb_loop_timer_add(d->loop, QB_LOOP_HIGH, LEAVE_AGAIN_NS, d, leave_try, &timer) == 0)
+	if (leave_waits(d, /* local= */ false, leave_try))
 		return;
-	if (is_in_ring)
+	if (d->shell != nullptr && !d->stopping)
 		shell_leave(d->shell);
 	notify_stopping();
 	daemon_stop(d, PROCESS_EXIT_DONE);
+}
+
+/* Local programs stop before any engine tells the other nodes that this one leaves. */
+static void
+leave_prepare(void *data)
+{
+	struct daemon *d = data;
+
+	if (leave_waits(d, /* local= */ true, leave_prepare))
+		return;
+	d->leave_ns = clock_now_ns() + LEAVE_NS;
+	leave_try(d);
 }
 
 void
@@ -93,7 +112,7 @@ daemon_leave(struct daemon *d, const char *by)
 	if (d->leave_ns != 0)
 		return;
 	d->leave_ns = clock_now_ns() + LEAVE_NS;
-	leave_try(d);
+	leave_prepare(d);
 }
 
 static void

@@ -68,6 +68,7 @@ on_fail(void *host, const char *engine, const char *why)
 	int len;
 
 	last_words_now();
+	ipc_hangup_all();
 	(void) signal(SIGALRM, SIG_DFL);
 	(void) alarm(FAIL_SECONDS);
 	len = snprintf(text, sizeof text, "corosync: engine %s: %s; this node ends with status "

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
+#include "exec/ipc/ipc.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/daemon/notify.h"
@@ -245,13 +246,15 @@ crash_late(int signal_number)
 	_exit(128 + signal_number);
 }
 
-/* Tells the other nodes that this process dies.  They then continue without it, so it must really
- * end, even if a disk or a reader of the log blocks it.  The alarm does not interrupt the writing
- * of a core file.  The first process of a container ignores a signal that has no handler. */
+/* Tells the other nodes and the clients that this process dies.  They then continue without it, so
+ * it must really end, even if a disk or a reader of the log blocks it.  The alarm does not
+ * interrupt the writing of a core file.  The first process of a container ignores a signal that has
+ * no handler. */
 static void
 end_begin(void)
 {
 	last_words_now();
+	ipc_hangup_all();
 	(void) signal(SIGALRM, getpid() == 1 ? crash_late : SIG_DFL);
 	(void) alarm(CRASH_SECONDS);
 }

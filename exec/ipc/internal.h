@@ -264,6 +264,8 @@ void ipc_signpost_open(struct ipc_server *server);
 void ipc_foreign_close(struct ipc_server *server, int fd);
 /* The same for a client's socket.  The client sees the end of the connection at once. */
 void ipc_socket_close(struct ipc_server *server, int fd);
+/* Notes for ipc_hangup_all() whether the descriptor is the socket of a client. */
+void ipc_hangup_note(int fd, bool is_client);
 
 /* aside.c */
 /* A call came from that processor, counted from 1; 0: it is not known. */

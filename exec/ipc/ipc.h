@@ -141,6 +141,8 @@ bool ipc_server_is_filling(struct ipc_server *server);
  * calls this about once a second. */
 void ipc_server_trim(struct ipc_server *server);
 const struct ipc_stats *ipc_server_stats(const struct ipc_server *server);
+/* Ends all connections of this process, which is crashing.  A signal handler may call this. */
+void ipc_hangup_all(void);
 
 /* At most 64 KiB. */
 void ipc_reply(struct ipc_conn *conn, const void *data, size_t len);

@@ -29,6 +29,7 @@ ipc_conn_socket_close(struct ipc_conn *conn)
 	if (conn->fd < 0)
 		return;
 	ipc_watch_remove(conn);
+	ipc_hangup_note(conn->fd, /* is_client= */ false);
 	ipc_socket_close(conn->server, conn->fd);
 	conn->fd = -1;
 }
@@ -237,6 +238,7 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 		return;
 	}
 	ipc_conn_init(conn, server, fd, peer);
+	ipc_hangup_note(fd, /* is_client= */ true);
 	r = server->clock->timer_add(server->loop, QB_LOOP_LOW, IPC_HELLO_WAIT_NS, conn, hello_late,
 	    &conn->hello_timer);
 	if (r == 0)

@@ -101,8 +101,9 @@ void engines_batch(struct engines *engines, bool on);
 /* To be called every few seconds.  True: many events have waited for slow clients, or frames for a
  * bypassed member, and none does any more.  So process_memory_trim() is worth its price. */
 bool engines_trim_due(struct engines *engines);
-/* This node wants to leave.  False: an engine asks for time, so call again soon. */
-bool engines_let_leave(struct engines *engines);
+/* This node wants to leave.  Asks the engines with CS_ENGINE_LOCAL, or the others.  False: an
+ * engine asks for time, so call again soon. */
+bool engines_let_leave(struct engines *engines, bool local);
 /* This node is about to leave.  True: engines sent messages that the others need; wait a little
  * until engines_have_left(). */
 bool engines_leave(struct engines *engines);

@@ -309,13 +309,17 @@ engine_leave(struct cs_host *host)
 
 /* Engines of older editions expect that the daemon ends at once, so they are not asked yet. */
 bool
-engines_let_leave(struct engines *set)
+engines_let_leave(struct engines *set, bool local)
 {
 	bool all = true;
 
-	for (size_t i = 0; i < set->count; i++)
-		if (set->host[i]->engine.abi >= CS_ENGINE_ABI_5)
+	for (size_t i = 0; i < set->count; i++) {
+		const struct cs_engine *engine = &set->host[i]->engine;
+		const bool is_local = (engine->flags & CS_ENGINE_LOCAL) != 0;
+
+		if (engine->abi >= CS_ENGINE_ABI_5 && is_local == local)
 			all = engine_leave(set->host[i]) && all;
+	}
 	return all;
 }
 

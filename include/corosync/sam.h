@@ -39,8 +39,8 @@ typedef int (*sam_hc_callback_t)(void);
  * daemon), CS_ERR_TRY_AGAIN, CS_ERR_ACCESS, CS_ERR_VERSION, CS_ERR_NO_MEMORY and
  * CS_ERR_NO_RESOURCES. */
 cs_error_t sam_initialize(int time_interval, sam_recovery_policy_t recovery_policy);
-/* End the supervision: the supervisor ends with the process, and starts no other.
- * CS_ERR_BAD_HANDLE. */
+/* End the supervision: the supervisor ends with the process, and starts no other, unless the
+ * process must end because quorum was lost.  CS_ERR_BAD_HANDLE. */
 cs_error_t sam_finalize(void);
 
 /* Fork.  The caller becomes the supervisor, and the function returns in a new process: in the first

@@ -11,15 +11,11 @@
 #include "lib/sam/sam_supervisor.h"
 
 #define RETRY_SOON_NS	UINT64_C(50000000)	/* a daemon that restarts is soon back */
+#define SOON_NS		(3 * SEC_NS)		/* for so long after its end */
 #define RETRY_NS	SEC_NS
 /* The daemon logs when it refuses a user.  If it is not needed, the time between two attempts then
  * doubles up to this. */
 #define REFUSED_MAX_NS	UINT64_C(3600000000000)
-/* After this time without a daemon, quorum counts as lost.  It is two seconds, and the time to
- * notice on a busy machine that the daemon is back. */
-#define PATIENCE_NS	UINT64_C(2200000000)
-/* A daemon that is back has this time to find the other nodes. */
-#define GATHER_NS	UINT64_C(500000000)
 
 static void
 outage_begin(struct sam_daemon *daemon)
@@ -30,20 +26,15 @@ outage_begin(struct sam_daemon *daemon)
 static void
 lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
 {
-	const bool was_there = daemon->welcome;
-
 	daemon->client = client_close(daemon->client);
 	if (error != CS_ERR_ACCESS)		/* A daemon that refuses the user is running. */
 		outage_begin(daemon);
-	if (was_there)
-		daemon->since_ns = now_ns;
-	if (was_there && daemon->lost_ns == 0)
+	if (daemon->welcome)
 		daemon->lost_ns = now_ns;
 	daemon->welcome = daemon->heard = false;
 	daemon->asked_ns = daemon->unsent_ns = 0;
 	daemon->ping = (struct sam_ping) { .timeout_ns = 0 };
-	daemon->next_ns = now_ns
-	    + (now_ns - daemon->since_ns < PATIENCE_NS ? RETRY_SOON_NS : RETRY_NS);
+	daemon->next_ns = now_ns + (now_ns - daemon->lost_ns < SOON_NS ? RETRY_SOON_NS : RETRY_NS);
 	if (error != CS_ERR_ACCESS || daemon->needed) {
 		daemon->refused_ns = 0;
 		return;
@@ -52,34 +43,6 @@ lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
 	if (daemon->refused_ns > REFUSED_MAX_NS)
 		daemon->refused_ns = REFUSED_MAX_NS;
 	daemon->next_ns = now_ns + daemon->refused_ns;
-}
-
-/* Only a daemon that is back in time gets more time, so one that fails again and again does not. */
-static uint64_t
-patience_end(const struct sam_daemon *daemon)
-{
-	const uint64_t end_ns = daemon->lost_ns + PATIENCE_NS;
-
-	if (daemon->welcome && daemon->since_ns < end_ns && daemon->since_ns + GATHER_NS > end_ns)
-		return daemon->since_ns + GATHER_NS;
-	return end_ns;
-}
-
-static bool
-is_patient(const struct sam_daemon *daemon, uint64_t now_ns)
-{
-	return daemon->lost_ns != 0 && now_ns < patience_end(daemon);
-}
-
-/* Quorum takes effect at once.  After a restart of the daemon, the lack of quorum only counts
- * later, because the daemon may not have found the other nodes yet. */
-static void
-assume(struct sam_daemon *daemon, uint64_t now_ns)
-{
-	if (daemon->heard && daemon->quorate)
-		daemon->assumed = !daemon->ping.hung;
-	else if (!is_patient(daemon, now_ns))
-		daemon->assumed = false;
 }
 
 static void
@@ -110,8 +73,6 @@ quorum_take(struct sam_daemon *daemon, const struct client_record *record)
 		outage_begin(daemon);
 	daemon->heard = true;
 	daemon->quorate = quorum.quorate != 0;
-	if (daemon->quorate)
-		daemon->lost_ns = 0;	/* the next report counts at once */
 	if (daemon->needed)
 		daemon->ping.timeout_ns = quorum.timeout_ms * MS_NS;
 }
@@ -160,8 +121,6 @@ connect_step(struct sam_daemon *daemon, uint64_t now_ns)
 	if (error != CS_OK && error != CS_ERR_TIMEOUT)
 		lose(daemon, error, now_ns);
 	daemon->welcome = error == CS_OK;
-	if (daemon->welcome)
-		daemon->since_ns = now_ns;
 	return daemon->welcome;
 }
 
@@ -175,7 +134,6 @@ sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns)
 	/* A ping that finds the ring full counts as unanswered. */
 	if (sam_ping_step(&daemon->ping, now_ns))
 		(void) client_send(daemon->client, SAM_RECORD_PING, nullptr, 0);
-	assume(daemon, now_ns);
 	outage_update(daemon);
 	if (daemon->ended && !sam_daemon_is_awaited(daemon, now_ns)) {
 		(void) client_close(daemon->client);
@@ -203,15 +161,17 @@ sam_daemon_hurry(struct sam_daemon *daemon)
 }
 
 bool
-sam_daemon_quorate(const struct sam_daemon *daemon)
-{
-	return daemon->assumed;
-}
-
-bool
 sam_daemon_confirms_quorum(const struct sam_daemon *daemon)
 {
 	return daemon->heard && daemon->quorate && !daemon->ping.hung;
+}
+
+const char *
+sam_daemon_outage_text(const struct sam_daemon *daemon)
+{
+	if (!daemon->welcome)
+		return "the daemon has ended";
+	return daemon->ping.hung ? "the daemon did not answer" : "quorum was lost";
 }
 
 void
@@ -233,8 +193,6 @@ sam_daemon_deadline(const struct sam_daemon *daemon)
 {
 	uint64_t deadline_ns = daemon->client == nullptr ? daemon->next_ns : SAM_NEVER;
 
-	if (daemon->assumed && daemon->lost_ns != 0 && patience_end(daemon) < deadline_ns)
-		deadline_ns = patience_end(daemon);
 	if (daemon->ended && daemon->client != nullptr)
 		deadline_ns = daemon->asked_ns + SAM_SHOW_NS;
 	if (daemon->unsent_ns != 0 && daemon->unsent_ns + RETRY_NS < deadline_ns)

@@ -175,7 +175,7 @@ health_look(struct supervisor *s, uint64_t checked_ns, uint64_t now_ns)
 static bool
 quorum_lacks(const struct supervisor *s)
 {
-	return s->daemon.needed && !sam_daemon_quorate(&s->daemon);
+	return s->daemon.needed && !sam_daemon_confirms_quorum(&s->daemon);
 }
 
 static void
@@ -188,7 +188,7 @@ quorum_look(struct supervisor *s)
 		sam_word_wake(word);
 	if (s->now.pid != 0 && s->state == SAM_STATE_RUNNING && quorum_lacks(s)) {
 		sam_watch_doom(&s->watch, clock_now_ns());
-		warn(s, s->daemon.ping.hung ? "the daemon did not answer" : "quorum was lost");
+		warn(s, sam_daemon_outage_text(&s->daemon));
 	}
 }
 
@@ -218,7 +218,7 @@ start(struct supervisor *s)
 	s->checked = true;
 	if (s->watch.doomed)			/* it is killed while it waits */
 		return CS_ERR_TRY_AGAIN;
-	if (s->daemon.needed && !sam_daemon_confirms_quorum(&s->daemon)) {
+	if (quorum_lacks(s)) {
 		sam_report_state(s, SAM_STATE_WAITING);
 		/* A handler of the program has got the signal, and the program wants to end. */
 		return s->ending ? CS_ERR_INTERRUPT : CS_ERR_TRY_AGAIN;
@@ -238,9 +238,12 @@ stop(struct supervisor *s)
 	sam_report_state(s, s->checked ? SAM_STATE_FAILED : SAM_STATE_STOPPED);
 }
 
+/* Programs call sam_finalize() in their handler of SIGTERM, which is also the usual warning. */
 static void
 finalize(struct supervisor *s)
 {
+	if (s->daemon.needed && s->watch.doomed)
+		return;
 	s->preparing = s->checked = false;
 	sam_watch_end(&s->watch);
 	sam_report_state(s, SAM_STATE_STOPPED);

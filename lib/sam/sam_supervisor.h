@@ -115,13 +115,11 @@ struct sam_daemon {
 	bool needed;			/* the process runs only with quorum */
 	struct client *client;		/* NULL: not connected */
 	bool welcome;			/* the daemon has accepted the connection */
-	uint64_t since_ns;		/* when it was accepted, or the last one ended */
-	uint64_t lost_ns;		/* when the last one with quorum ended; 0: it lasts */
+	uint64_t lost_ns;		/* when the last accepted connection ended */
 	uint64_t next_ns;		/* when to try again */
 	uint64_t refused_ns;		/* how long to wait after a refusal; 0: there was none */
 	bool heard;			/* it has reported whether there is quorum */
 	bool quorate;			/* what it reported */
-	bool assumed;			/* the result, which survives a restart of the daemon */
 	bool outage;			/* the daemon or quorum was lost, and quorum is not back */
 	bool outage_seen;		/* there was one since sam_daemon_forget_outages() */
 	uint32_t question;		/* the last one whether the keys show a record */
@@ -134,11 +132,9 @@ struct sam_daemon {
 /* Connect, read events, connect again.  Never waits.  True: the daemon needs to be told of the
  * process. */
 bool sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns);
-/* Is there quorum, as far as we know? */
-bool sam_daemon_quorate(const struct sam_daemon *daemon);
-/* Has the present daemon reported quorum?  Unlike sam_daemon_quorate(), this does not assume that
- * quorum survives a restart. */
+/* Is a daemon there that answers, and has it reported quorum? */
 bool sam_daemon_confirms_quorum(const struct sam_daemon *daemon);
+const char *sam_daemon_outage_text(const struct sam_daemon *daemon);	/* why it has not */
 /* Clears `outage_seen`, unless an outage lasts. */
 void sam_daemon_forget_outages(struct sam_daemon *daemon);
 /* Returns true if the daemon has answered the last question, or has refused the connection.

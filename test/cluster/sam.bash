@@ -39,11 +39,12 @@ last_pid() { awk -v word="$2" '$1 == word { pid = $2 } END { print pid }' "$work
 has_ended() { process_gone "${supervisor[$1]}"; }
 lives() { ! process_gone "$1"; }
 
-ends_with()		# NAME STATUS
+ends_with()		# NAME STATUS-PATTERN
 {
 	until_true 5 has_ended "$1" || return 1
 	wait "${supervisor[$1]}"
-	[ $? = "$2" ]
+	# shellcheck disable=SC2053  # This is a pattern.
+	[[ $? == $2 ]]
 }
 
 key_is()		# NAME KEY VALUE

@@ -12,9 +12,10 @@
  *	quits		it calls sam_finalize() and exits before sam_start()
  *	stops		it calls sam_stop() when it loses the daemon
  *	finalizes	its handler of SIGTERM calls sam_finalize(), and returns
+ *	lingers		after SIGTERM it works for 0.2 s, and then needs the daemon once more
  *	forks		the first instance has a child
  *
- * It prints "WORD PID" with the words instance, gate, started, child and finalized.
+ * It prints "WORD PID" with the words instance, gate, started, child, finalized and served.
  */
 #include <poll.h>
 #include <signal.h>
@@ -28,9 +29,10 @@
 
 #define LIFE_S		3600
 #define GATE_LOOK_US	50000
+#define LINGER_US	200000
 
 static const char *habit;
-static volatile sig_atomic_t finalized;
+static volatile sig_atomic_t finalized, warned;
 
 static bool
 habit_is(const char *name)
@@ -47,7 +49,8 @@ say(const char *word)
 static void
 on_term(int)
 {
-	finalized = sam_finalize() == CS_OK;
+	warned = habit_is("lingers");
+	finalized = !warned && sam_finalize() == CS_OK;
 }
 
 static cpg_handle_t
@@ -82,6 +85,17 @@ first_instance_prepare(const char *gate)
 }
 
 static void
+linger(cpg_handle_t handle)
+{
+	const struct cpg_name group = { 4, "last" };
+
+	(void) usleep(LINGER_US);
+	if (cpg_join(handle, &group) == CS_OK)
+		say("served");
+	exit(0);
+}
+
+static void
 serve(cpg_handle_t handle)
 {
 	struct pollfd poller = { .events = POLLIN };
@@ -92,6 +106,8 @@ serve(cpg_handle_t handle)
 		(void) poll(&poller, 1, 1000);
 		if (finalized)
 			say("finalized");
+		if (warned)
+			linger(handle);
 	}
 }
 
@@ -120,7 +136,7 @@ main(int argc, char **argv)
 		first_instance_prepare(argv[3]);
 	if (habit_is("broken"))
 		return 7;
-	if (habit_is("finalizes"))
+	if (habit_is("finalizes") || habit_is("lingers"))
 		(void) signal(SIGTERM, on_term);
 	if (sam_start() != CS_OK)
 		return 2;

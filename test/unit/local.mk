@@ -119,7 +119,7 @@ test_unit_test_pathset_LDADD = $(core_test_libs)
 test_unit_test_plan_LDADD = $(core_test_libs)
 test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_words.c \
 	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
-test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_process_LDADD = exec/ipc/hangup.lo libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_recorder_SOURCES = test/unit/test_recorder.c exec/log/log.c exec/log/log_target.c \
 	exec/log/recorder.c exec/log/recorder_keep.c exec/log/recorder_disk.c \
 	exec/log/recorder_history.c exec/log/record_past.c exec/log/pause_watch.c \

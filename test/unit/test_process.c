@@ -2,16 +2,23 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Tests whether the daemon locks its memory, and with which priority it runs, for each kind of
- * system limit.  The test replaces the system calls for this.
+ * system limit.  The test replaces the system calls for this.  It also checks what clients see of
+ * a crash.
  */
 #include <errno.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
+#include "exec/ipc/internal.h"
 #include "exec/log/log.h"
 #include "exec/daemon/notify.h"
 #include "exec/daemon/process.h"
@@ -231,6 +238,31 @@ START_TEST(priority_is_a_nice_value)
 }
 END_TEST
 
+/* The test keeps the daemon's ends open, as the kernel does while it writes a core file. */
+START_TEST(crash_hangs_up_on_clients)
+{
+	int client[2], other[2];
+	pid_t pid;
+	char byte;
+
+	ck_assert_int_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, client), 0);
+	ck_assert_int_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, other), 0);
+	pid = fork();
+	if (pid == 0) {
+		(void) prctl(PR_SET_DUMPABLE, 0);
+		process_crash_handlers();
+		ipc_hangup_note(client[0], true);
+		ipc_hangup_note(other[0], true);
+		ipc_hangup_note(other[0], false);
+		(void) raise(SIGABRT);
+		_exit(0);
+	}
+	ck_assert_int_eq(waitpid(pid, nullptr, 0), pid);
+	ck_assert_int_eq(read(client[1], &byte, 1), 0);
+	ck_assert_int_eq(read(other[1], &byte, 1), -1);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -244,6 +276,7 @@ main(void)
 	tcase_add_test(tc, not_locked_up_to_a_limit);
 	tcase_add_test(tc, realtime_or_the_first_nice_value);
 	tcase_add_test(tc, priority_is_a_nice_value);
+	tcase_add_test(tc, crash_hangs_up_on_clients);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);

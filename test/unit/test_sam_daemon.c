@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Tests how often a supervisor tries to connect to the daemon, and how long it does without one.
+ * Tests how often a supervisor tries to connect to the daemon, and when it counts on quorum.
  * The test contains the functions of the client library that sam_daemon.c calls, and the time is a
  * number.
  */
@@ -125,21 +125,21 @@ START_TEST(program_that_needs_quorum_tries_on)
 }
 END_TEST
 
-/* The daemon has quorum and ends.  The next one is there after two seconds and needs 400 ms to get
- * quorum, which interrupts nothing.  Without a next one, quorum ends after 2.2 s. */
-START_TEST(daemon_may_be_absent_for_two_seconds)
+/* The daemon has quorum and ends.  The next one is there after `_i` times 700 ms, and needs another
+ * 400 ms to get quorum. */
+START_TEST(quorum_ends_with_the_daemon)
 {
 	struct sam_daemon daemon = { .needed = true };
-	const bool returns = _i == 1;
+	const uint64_t back_ms = 100 + 700 * (uint64_t) _i;
 
 	answer = CS_OK;
 	quorum_unread = true;
 	ck_assert(sam_daemon_step(&daemon, DAY));
 	for (uint64_t ms = 0; ms < 4000; ms += 10) {
-		answer = returns && ms >= 2000 ? CS_OK : CS_ERR_LIBRARY;
-		quorum_unread = ms == 2400;
+		answer = ms >= back_ms ? CS_OK : CS_ERR_LIBRARY;
+		quorum_unread = ms == back_ms + 400;
 		(void) sam_daemon_step(&daemon, 2 * DAY + ms * SECOND / 1000);
-		ck_assert_int_eq(sam_daemon_quorate(&daemon), returns || ms < 2200);
+		ck_assert_int_eq(sam_daemon_confirms_quorum(&daemon), ms >= back_ms + 400);
 	}
 }
 END_TEST
@@ -185,7 +185,7 @@ quorate_ms(unsigned int ms)
 			(void) sam_daemon_step(&watched, time_ns);
 		if (sam_daemon_deadline(&watched) <= time_ns)
 			ck_abort_msg("The supervisor would spin.");
-		count += sam_daemon_quorate(&watched);
+		count += sam_daemon_confirms_quorum(&watched);
 	}
 	return count;
 }
@@ -273,7 +273,7 @@ START_TEST(own_pauses_hide_no_hang)
 		time_ns += SECOND;
 		(void) quorate_ms(1);
 	}
-	ck_assert(!sam_daemon_quorate(&watched));
+	ck_assert(!sam_daemon_confirms_quorum(&watched));
 }
 END_TEST
 
@@ -286,8 +286,7 @@ START_TEST(pings_need_the_flag)
 }
 END_TEST
 
-/* The exit of a daemon that has hung gives no quorum back. */
-START_TEST(restart_keeps_its_two_seconds)
+START_TEST(only_a_new_daemon_gives_quorum_back)
 {
 	const bool has_hung = _i == 1;
 
@@ -295,7 +294,7 @@ START_TEST(restart_keeps_its_two_seconds)
 	if (has_hung)
 		hang_expect(200);
 	answer = CS_ERR_LIBRARY;
-	ck_assert_uint_eq(quorate_ms(3000), has_hung ? 0 : 2200);
+	ck_assert_uint_eq(quorate_ms(3000), 0);
 	answer = CS_OK;
 	time_ns += SECOND;
 	timeout_report(0);
@@ -354,7 +353,7 @@ main(void)
 	tcase_add_test(tcase, absent_daemon_is_tried_each_second);
 	tcase_add_test(tcase, refusals_become_rare);
 	tcase_add_test(tcase, program_that_needs_quorum_tries_on);
-	tcase_add_loop_test(tcase, daemon_may_be_absent_for_two_seconds, 0, 2);
+	tcase_add_loop_test(tcase, quorum_ends_with_the_daemon, 0, 4);
 	tcase_add_loop_test(tcase, hang_ends_quorum_after_the_timeout, 0, 5);
 	tcase_add_test(tcase, shorter_pauses_do_not_add_up);
 	tcase_add_loop_test(tcase, new_timeout_applies, 0, 2);
@@ -362,7 +361,7 @@ main(void)
 	tcase_add_loop_test(tcase, own_pause_asks_again, 0, 4);
 	tcase_add_test(tcase, own_pauses_hide_no_hang);
 	tcase_add_test(tcase, pings_need_the_flag);
-	tcase_add_loop_test(tcase, restart_keeps_its_two_seconds, 0, 2);
+	tcase_add_loop_test(tcase, only_a_new_daemon_gives_quorum_back, 0, 2);
 	tcase_add_loop_test(tcase, outage_lasts_until_quorum_is_reported, 0, 3);
 	tcase_add_loop_test(tcase, refusal_is_no_outage, 0, 2);
 	tcase_set_timeout(tcase, 60);

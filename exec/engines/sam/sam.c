@@ -3,8 +3,8 @@
  *
  * The sam engine: it shows the processes of this node that libsam supervises as the keys
  * resources.process.PID.*, where PID is the supervisor, and tells the supervisors whether there is
- * quorum, and how long they should wait for an answer.  It decides nothing, and has no state on the
- * ring.
+ * quorum, and how long they should wait for an answer.  Before the node leaves the ring, it ends
+ * quorum for them and waits for their processes.  It has no state on the ring.
  */
 #include <errno.h>
 #include <stddef.h>
@@ -39,7 +39,7 @@ struct sam {
 	uint64_t track_id;
 	bool quorum_known;		/* the ring was synchronised since the start */
 	bool quorate;
-	bool leaving;			/* the daemon is ending, and the supervisors go on */
+	bool leaving;			/* the daemon is ending, so there is no quorum for them */
 	uint32_t kept[KEPT_MAX];	/* process ids; 0: free */
 	size_t kept_next;		/* the oldest one */
 };
@@ -236,7 +236,9 @@ timeout_get(const struct sam *sam)
 static void
 quorum_tell(const struct sam *sam, const struct supervisor *supervisor)
 {
-	struct sam_wire_quorum quorum = { .quorate = sam->quorate, .timeout_ms = timeout_get(sam) };
+	struct sam_wire_quorum quorum = {
+		.quorate = sam->quorate && !sam->leaving, .timeout_ms = timeout_get(sam),
+	};
 	const struct iovec iov = { .iov_base = &quorum, .iov_len = sizeof quorum };
 
 	if (sam->quorum_known && supervisor->pid != 0)
@@ -355,12 +357,31 @@ sam_timeout_changed(void *instance, const struct cs_store_change *)
 	quorum_tell_all(instance);
 }
 
+/* A process that has got its warning signal has the state "failed" until it has ended. */
+static bool
+works_on_quorum(const struct supervisor *supervisor)
+{
+	const struct sam_wire_process *process = &supervisor->process;
+
+	return supervisor->pid != 0 && process->pid != 0
+	    && (process->policy & SAM_RECOVERY_POLICY_QUORUM) != 0
+	    && (process->state == SAM_STATE_RUNNING || process->state == SAM_STATE_FAILED);
+}
+
+/* The other nodes continue as soon as this one leaves, so its processes should end first. */
 static int
 sam_leave(void *instance)
 {
 	struct sam *sam = instance;
+	const struct supervisor *supervisor;
 
-	sam->leaving = true;
+	if (!sam->leaving) {
+		sam->leaving = true;
+		quorum_tell_all(sam);
+	}
+	LIST_FOREACH(supervisor, &sam->supervisors, link)
+		if (works_on_quorum(supervisor))
+			return -EINPROGRESS;
 	return 0;
 }
 
@@ -416,7 +437,7 @@ sam_confchg(void *, const struct cs_configuration *)
 
 __attribute__((visibility("default"))) extern const struct cs_engine cs_engine_descriptor;
 const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_2,
+	.abi = CS_ENGINE_ABI_5,
 	.service_id = 0x101,
 	.version = 1,
 	.name = "sam",

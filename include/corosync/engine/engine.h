@@ -498,7 +498,8 @@ struct cs_engine {
 	/* The daemon is about to leave the ring in good order.  0: go on; -EAGAIN: a message was
 	 * multicast that the others need, so leave after it was delivered here; the daemon waits
 	 * 10 ms at most for all engines together.  From edition 5 on, -EINPROGRESS: call again
-	 * soon, for 1 s at most, while the daemon works as before. */
+	 * soon, for 1 s at most, while the daemon works as before.  The engines with
+	 * CS_ENGINE_LOCAL get such a second first, and then the others get theirs. */
 	int (*leave)(void *instance);
 	/* What config_read() asked for; everything is lent for the call. */
 	void (*config_was_read)(void *instance, const struct cs_config_file *file);
