@@ -36,7 +36,7 @@ is_given(struct kv *store, uid_t uid, gid_t gid, enum config_rights rights)
 bool
 engines_may_connect(const struct engines *set, uid_t uid, gid_t gid)
 {
-	return uid == 0 || uid == geteuid() || gid == 0
+	return uid == 0 || uid == geteuid()
 	    || is_given(set->config.store, uid, gid, CONFIG_MAY_CONNECT);
 }
 
