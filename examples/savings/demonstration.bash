@@ -274,7 +274,7 @@ story_partition()
 	    "$(since_last "$t0" "view: 2 members" 1 2)"
 	repair "cut -> configuration change, side of node 3" \
 	    "$(since "$t0" "$(said 3 "view: 1 members")")"
-	say "    both sides go on working, and each pays out what there is only once:"
+	say "    with --both-partitions, each side pays out what there is only once:"
 	order 1 withdraw erin 800
 	order 3 withdraw erin 700
 	order 3 deposit frank 42
@@ -335,14 +335,14 @@ others_of() { printf '%s' "$nodes" | tr ' ' '\n' | grep -v "$1"; }
 story_quorum()
 {
 	local i
-	head_line "9. The same split, but now only the side with quorum may pay out"
-	savings_options=--quorum
+	head_line "9. The same split with the bank's default: only the side with quorum pays out"
+	savings_options=
 	for i in $nodes; do	# one after the other, so that the books stay
 		marks_set
 		node_signal TERM "$i" savings
 		wait_for 20 "two replicas" view_of 2 $(others_of "$i")
 		savings_start "$i"
-		wait_for 20 "three replicas with --quorum" settled_with 3 $nodes
+		wait_for 20 "three replicas again" settled_with 3 $nodes
 	done
 	marks_set
 	claim "the network splits as before" network_split
@@ -382,6 +382,7 @@ story()
 {
 	[ ! -t 1 ] || { bold=$'\e[1m'; plain=$'\e[0m'; }
 	story_t0=$EPOCHREALTIME
+	savings_options=--both-partitions
 	story_start
 	story_orders
 	story_kill

@@ -13,8 +13,9 @@
 #include "serve.h"
 
 static const char usage_text[] =
-    "usage: savings serve [--quorum] [GROUP]   be this node's replica (until SIGTERM);\n"
-    "                                          --quorum: pay out only in a majority\n"
+    "usage: savings serve [OPTION] [GROUP]     be this node's replica (until SIGTERM)\n"
+    "           --quorum                       pay out only with quorum; this is the default\n"
+    "           --both-partitions              also without it, which can overdraw accounts\n"
     "       savings deposit ACCOUNT AMOUNT     pay in; AMOUNT as 12 or 12.34\n"
     "       savings withdraw ACCOUNT AMOUNT    pay out, refused when the money is short\n"
     "       savings balance [ACCOUNT]          of one account or of all\n"
@@ -149,13 +150,14 @@ main(int argc, char **argv)
 	    || strcmp(argv[1], "-h") == 0)
 		return fputs(usage_text, stdout) < 0 ? EXIT_REFUSED : EXIT_DONE;
 	if (strcmp(argv[1], "serve") == 0) {
-		const int quorum = argc > 2 && strcmp(argv[2], "--quorum") == 0;
+		const bool both = argc > 2 && strcmp(argv[2], "--both-partitions") == 0;
+		const int group = both || (argc > 2 && strcmp(argv[2], "--quorum") == 0) ? 3 : 2;
 
-		if (argc > 3 + quorum)
-			return usage("one argument too many: ", argv[3 + quorum]);
-		if (argc == 3 + quorum && argv[2 + quorum][0] == '-')
-			return usage("no such option: ", argv[2 + quorum]);
-		return serve(argc == 3 + quorum ? argv[2 + quorum] : "savings", quorum != 0);
+		if (argc > group && argv[group][0] == '-')
+			return usage("no such option: ", argv[group]);
+		if (argc > group + 1)
+			return usage("one argument too many: ", argv[group + 1]);
+		return serve(argc > group ? argv[group] : "savings", !both);
 	}
 	r = request_make(argc, argv, request);
 	return r != 0 ? r : request_do(request);

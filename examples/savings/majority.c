@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * savings serve --quorum: after a partition, only the part with quorum pays money out.  The others
- * still take deposits, because these can be merged.
+ * After a partition, only the part with quorum pays money out.  The others still take deposits,
+ * because these can be merged.  The option --both-partitions turns this file off.
  */
 #include "server.h"
 

@@ -26,8 +26,8 @@ struct connection {
 	size_t reply_len, reply_at;
 };
 
-/* For --quorum.  The process group and quorum have a queue of events each; the ids of the rings say
- * what belongs together. */
+/* The process group and quorum have a queue of events each; the ids of the rings say what belongs
+ * together. */
 struct majority {
 	bool wanted;
 	quorum_handle_t quorum;
