@@ -119,10 +119,14 @@ void consumer_send(uint64_t id, const struct message *message);
 void consumer_taken(uint64_t id, bool is_exhausted);
 
 /* clients.c */
+extern bool admits_anybody;
 void clients_listen(const char *host, const char *port);
 size_t clients_write(struct pollfd *fds);
 void clients_read(const struct pollfd *fds);
 void clients_dismiss(void);
+
+/* peer.c */
+bool peer_is_own_user(int fd);
 
 /* main.c */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));

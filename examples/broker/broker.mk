@@ -4,7 +4,7 @@ noinst_PROGRAMS += examples/broker/broker
 endif
 examples_broker_broker_SOURCES = examples/broker/broker.h examples/broker/main.c \
 	examples/broker/clients.c examples/broker/links.c examples/broker/cluster.c \
-	examples/broker/header.c examples/broker/op.c examples/broker/queues.c
+	examples/broker/header.c examples/broker/op.c examples/broker/peer.c examples/broker/queues.c
 examples_broker_broker_CFLAGS = $(AM_CFLAGS) $(PROTON_CFLAGS)
 examples_broker_broker_LDADD = libcorosync_replica.la libsam.la libcorosync_common.la \
 	$(PROTON_LIBS)

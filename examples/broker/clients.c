@@ -18,6 +18,7 @@
 #define FRAME_BYTES_MAX 32768
 #define SESSIONS_MAX 256	/* of one connection */
 #define SILENCE_MS 60000	/* A client that sends no frame for so long is dead. */
+#define REFUSAL_QUIET_MS 10000
 
 static struct client {
 	int fd;
@@ -25,6 +26,7 @@ static struct client {
 } clients[CLIENTS_MAX];
 static size_t client_count;
 static int listener;
+bool admits_anybody;
 
 void
 clients_listen(const char *host, const char *port)
@@ -45,6 +47,22 @@ clients_listen(const char *host, const char *port)
 	say("listening on %s port %s", host, port);
 }
 
+/* Anybody can connect often, and must not fill the log. */
+static bool
+client_is_admitted(int fd)
+{
+	static int64_t quiet_ms;
+
+	if (admits_anybody || peer_is_own_user(fd))
+		return true;
+	if (now_ms() >= quiet_ms) {
+		quiet_ms = now_ms() + REFUSAL_QUIET_MS;
+		say("refused a client that is not known to be user %u on this machine; "
+		    "--anybody admits all", (unsigned int) geteuid());
+	}
+	return false;
+}
+
 static void
 client_accept(void)
 {
@@ -54,7 +72,7 @@ client_accept(void)
 	if (client->fd < 0)
 		return;
 	/* An error would need an open connection, and then clients try the same address again. */
-	if (!cluster_is_ready()) {
+	if (!cluster_is_ready() || !client_is_admitted(client->fd)) {
 		close(client->fd);
 		return;
 	}

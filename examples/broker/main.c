@@ -17,10 +17,11 @@
 #define HEALTH_MS 5000		/* A broker whose main loop stands still for so long is replaced. */
 
 static const char usage[] =
-    "usage: broker [--listen ADDRESS] [--port PORT] [--limit MESSAGES]\n"
+    "usage: broker [--listen ADDRESS] [--port PORT] [--anybody] [--limit MESSAGES]\n"
     "              [--directory DIRECTORY | --alone]\n"
-    "  --listen     the address for clients, by default 127.0.0.1; they need no password\n"
+    "  --listen     the address for clients, by default 127.0.0.1\n"
     "  --port       by default 5672\n"
+    "  --anybody    admit other users and other machines, without a password\n"
     "  --limit      a queue with so many messages gives no more credit; by default 10000\n"
     "  --directory  keep the queues on disk; without it, durable messages are refused\n"
     "  --alone      run without replication and without a daemon\n";
@@ -156,6 +157,7 @@ main(int argc, char **argv)
 	static const struct option options[] = {
 		{ "listen", required_argument, NULL, 'l' },
 		{ "port", required_argument, NULL, 'p' },
+		{ "anybody", no_argument, NULL, 'y' },
 		{ "limit", required_argument, NULL, 'm' },
 		{ "directory", required_argument, NULL, 'd' },
 		{ "alone", no_argument, NULL, 'a' },
@@ -171,6 +173,8 @@ main(int argc, char **argv)
 			host = optarg;
 		else if (option == 'p')
 			number_parse("--port", port = optarg, UINT16_MAX);
+		else if (option == 'y')
+			admits_anybody = true;
 		else if (option == 'm')
 			queue_limit = number_parse("--limit", optarg, 1000000);
 		else if (option == 'd')
