@@ -147,6 +147,9 @@ struct config {
 	char state_dir[CONFIG_TEXT_MAX], run_dir[CONFIG_TEXT_MAX];
 	uint64_t client_backlog_bytes, client_grace_ms, client_limit;
 	uint64_t list_latency;		/* corosync-cmapctl reads the key */
+	/* resources */
+	char watchdog_device[CONFIG_TEXT_MAX];
+	uint64_t watchdog_timeout_s;
 	/* logging */
 	uint64_t timestamp, fileline, function_name;	/* timestamp: enum config_timestamp */
 	uint64_t blackbox, blackbox_bytes, blackbox_lives;

@@ -9,3 +9,4 @@ libcore_la_SOURCES += exec/config/address.c exec/config/config.c exec/config/con
 libcore_la_SOURCES += exec/config/change.c exec/config/change.h
 libcore_la_SOURCES += exec/config/keys.c exec/config/keys.h
 libcore_la_SOURCES += exec/config/quorum.c exec/config/sbd.c exec/config/sbd.h
+libcore_la_SOURCES += exec/config/watchdog.c exec/config/watchdog.h

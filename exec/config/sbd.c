@@ -67,6 +67,20 @@ sbd_watchdog_ms(const char *text)
 	    : 1000 * (uint32_t) (seconds == 0 ? USUAL_S : seconds);
 }
 
+void
+sbd_watchdog_find(const char *text, char path[SBD_VALUE_BYTES])
+{
+	char device[SBD_VALUE_BYTES], options[SBD_VALUE_BYTES];
+	const char *given = device;
+
+	value_find(text, "SBD_WATCHDOG_DEV=", device);
+	value_find(text, "SBD_OPTS=", options);
+	for (const char *at = options; (at = strstr(at, " -w")) != nullptr;)
+		given = at += 3;
+	given += strspn(given, " \t");
+	(void) snprintf(path, SBD_VALUE_BYTES, "%.*s", (int) strcspn(given, " \t"), given);
+}
+
 bool
 sbd_disk_find(const char *text, char path[SBD_VALUE_BYTES])
 {

@@ -12,6 +12,8 @@
 
 /* Returns the time of its watchdog.  A disk has its own times, and the result is then 0. */
 uint32_t sbd_watchdog_ms(const char *text);
+/* Finds its watchdog device.  An empty path means the usual one. */
+void sbd_watchdog_find(const char *text, char path[SBD_VALUE_BYTES]);
 /* Finds the first disk.  False: sbd has none, or does not live on without it. */
 [[nodiscard]] bool sbd_disk_find(const char *text, char path[SBD_VALUE_BYTES]);
 /* By how much msgwait exceeds the time of the watchdog.  False: this is no header of sbd. */

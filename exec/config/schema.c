@@ -260,6 +260,10 @@ const struct config_key config_keys[] = {
 	NO_EFFECT("system", "move_to_root_cgroup", "the service manager places the daemon"),
 	NO_EFFECT("system", "allow_knet_handle_fallback", "there is no knet"),
 
+	KEY("resources", "watchdog_device", TEXT, ROOT(watchdog_device), RESTART | LENIENT),
+	COUNT("resources", "watchdog_timeout", ROOT(watchdog_timeout_s), 6, 1, 120,
+	    RELOAD | LENIENT, CONFIG_U32),
+
 	KEY("uidgid", "uid", USER, UNSTORED, RELOAD),
 	KEY("uidgid", "gid", GROUP, UNSTORED, RELOAD),
 	CHOICE("uidgid", "rights", ROOT(rights_choice), 0, "connect change", RELOAD),
@@ -274,7 +278,8 @@ const struct config_foreign config_foreign[] = {
 	{ "amf", "the engine for it does not exist any more" },
 	{ "event", "the engine for it does not exist any more" },
 	{ "logging.logging_daemon", "other daemons log for themselves" },
-	{ "resources", "the resource monitor and watchdog engines are not installed" },
+	{ "resources.system", "load and memory are not monitored" },
+	{ "resources.process", "libsam supervises processes" },
 	{ "nozzle", "there is no virtual network interface" },
 	{ "pload", "the load engine is not installed" },
 	{ "cfg", "the configuration engine takes no keys" },
@@ -286,7 +291,6 @@ const struct config_foreign_number config_foreign_numbers[] = {
 	{ "quorum.device", "timeout", CONFIG_U32 },
 	{ "quorum.device", "sync_timeout", CONFIG_U32 },
 	{ "quorum.device", "votes", CONFIG_U32 },
-	{ "resources", "watchdog_timeout", CONFIG_U32 },
 	{ "resources.system.memory_used", "poll_period", CONFIG_U64 },
 	{ "resources.system.load_15min", "poll_period", CONFIG_U64 },
 	{ "pload", "count", CONFIG_U32 },

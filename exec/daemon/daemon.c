@@ -220,6 +220,7 @@ take_down(struct daemon *d)
 {
 	/* Pacemaker's cluster test suite waits for this line. */
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Unloading all Corosync service engines.");
+	daemon_watchdog_end(d);
 	d->start = start_free(d->start);
 	d->address_watch = address_watch_free(d->address_watch);
 	if (d->shell != nullptr)

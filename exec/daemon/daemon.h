@@ -148,6 +148,12 @@ void daemon_sealing_check(struct daemon *daemon);
 /* Its disk failed, is slow (-EINPROGRESS), or works again (0). */
 void daemon_on_storage(void *daemon, int error);
 
+/* daemon_watchdog.c */
+void daemon_watchdog_begin(struct daemon *daemon);	/* when the start has succeeded */
+/* After the main loop, and before work_finish().  Only a clean stop disarms the device. */
+void daemon_watchdog_end(struct daemon *daemon);
+void daemon_watchdog_check(struct daemon *daemon);	/* for `corosync -t` */
+
 /* daemon_json.c; `compares` adds the changes against the running daemon. */
 void daemon_json_print(struct daemon *daemon, bool starts, bool compares);
 struct json_object;

@@ -57,6 +57,7 @@ on_ready(void *host)
 
 	process_ready(&d->ready_fd);
 	notify_ready("providing service");
+	daemon_watchdog_begin(d);
 }
 
 /* In the middle of whatever it was: nothing is taken down.  Our last words tell the others. */

@@ -18,6 +18,7 @@ corosync_SOURCES = exec/daemon/blackbox.c exec/daemon/blackbox.h exec/daemon/dae
 	exec/daemon/reload_read.c
 corosync_SOURCES += exec/daemon/daemon_control.c exec/daemon/daemon_links.c exec/daemon/daemon_patience.c
 corosync_SOURCES += exec/daemon/reload_fixed.c exec/daemon/daemon_json.c
+corosync_SOURCES += exec/daemon/daemon_watchdog.c
 corosync_SOURCES += exec/daemon/nodes_check.c
 # pkg-config also names the TLS and mail libraries of NSS, which the daemon does not use.
 corosync_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed

@@ -142,6 +142,7 @@ machine_check(struct daemon *d, int result)
 		    &d->check);
 	daemon_sealing_check(d);
 	daemon_transport_check(d);
+	daemon_watchdog_check(d);
 	return d->reports.error_count > 0 ? -EBADMSG : result;
 }
 

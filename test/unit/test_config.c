@@ -242,9 +242,9 @@ START_TEST(keys_without_effect_are_named)
 		expect(CONFIG_NOTE, part);
 		ck_assert_uint_eq(reports.error_count, 0);
 	}
-	read_config("network {\n version: 2\n token: 5000\n}\nresources {\n a {\n b: 1\n }\n}\n"
-	    "compatibility: none\n" LIST);
-	expect(CONFIG_NOTE, "section resources has no effect");
+	read_config("network {\n version: 2\n token: 5000\n}\nresources {\n system {\n b: 1\n"
+	    " }\n}\ncompatibility: none\n" LIST);
+	expect(CONFIG_NOTE, "section resources.system has no effect");
 	expect(CONFIG_NOTE, "compatibility has no effect: there is one protocol");
 	ck_assert_uint_eq(config.token_ms, 5000);
 }
