@@ -15,9 +15,11 @@ import threading
 import time
 import unittest
 from collections.abc import Callable
+from unittest import mock
 
 import corosync
-from corosync import Group, Membership, Message, Reason
+from corosync import Group, Membership, Message, Reason, _native
+from corosync.errors import CS_ERR_INVALID_PARAM
 
 PATIENCE = 120.0
 
@@ -97,6 +99,21 @@ class InterruptTest(unittest.TestCase):
 
 class GroupTest(unittest.TestCase):
     """One process, or two."""
+
+    def test_a_library_that_refuses_the_flag_of_the_bypass(self) -> None:
+        initialize = _native.cpg.model_initialize
+        flags = []
+
+        def as_corosync_3(handle, kind, model, context):
+            flags.append(model._obj.flags)
+            if flags[-1] > 1:
+                return CS_ERR_INVALID_PARAM
+            return initialize(handle, kind, model, context)
+
+        with mock.patch.object(_native.cpg, "model_initialize", as_corosync_3):
+            with Group("python.old") as group:
+                self.assertIsInstance(group.receive(PATIENCE), Membership)
+        self.assertEqual(flags, [0x10000, 0])
 
     def test_join_send_leave(self) -> None:
         with Group("python.simple") as group:
