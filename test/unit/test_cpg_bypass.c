@@ -5,6 +5,7 @@
  * SAFE.  Random histories are compared with a model that knows names only by their index.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "test/support/cpg_world.h"
@@ -95,14 +96,15 @@ list_draw(struct world *world, uint32_t node)
 	static const char *const endings[] = { ",", " ", ", ", "\\x00," };
 	const bool allows = world_pick(world, 2) == 0;
 	struct list *list = allows ? &model.allowed[node] : &model.forbidden[node];
-	char *end = list->text;
+	size_t len = 0;
 
 	*list = (struct list) {};
 	for (size_t i = 0; i < NAMES; i++) {
 		if (world_pick(world, allows ? 2 : 8) != 0)
 			continue;
 		list->names |= 1u << i;
-		end = stpcpy(stpcpy(end, names[i]), endings[world_pick(world, 4)]);
+		len += (size_t) snprintf(list->text + len, sizeof list->text - len, "%s%s",
+		    names[i], endings[world_pick(world, 4)]);
 	}
 	cs_engine_descriptor.changed(world->nodes[node].mock.engine, &(struct cs_store_change) {});
 }
