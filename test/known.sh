@@ -10,7 +10,8 @@
 set -u
 export srcdir=${srcdir:-..}
 list=${1:-$srcdir/test/KNOWN-FAILURES.md}
-violations=$(dirname "$list")/sim/known/bounds.violations
+known=$(dirname "$list")/sim/known
+violations=$known/bounds.violations
 # shellcheck disable=SC2016 # The backquotes are those of Markdown.
 row_pattern='^\| `([^`]+)` \| `([^`]+)` \| [^|]*[^ |] \|$'
 count=0 wrong=0
@@ -37,9 +38,11 @@ failure_run()		# COMMAND TEXT
 
 bounds_play()		# "seed N" | "SCRIPT, draw N"
 {
+	local script=$known/${1%%,*}
+	[ -e "$script" ] || script=$srcdir/test/sim/scenarios/bounds/${1%%,*}
 	case $1 in
 	"seed "*) test/sim/bounds "${1#seed }" 1 ;;
-	*) test/sim/bounds --play "$srcdir/test/sim/scenarios/bounds/${1%%,*}" --draw "${1##* }" ;;
+	*) test/sim/bounds --play "$script" --draw "${1##* }" ;;
 	esac
 }
 
@@ -77,8 +80,9 @@ if [ -e "$violations" ]; then
 		bounds_run "$history"
 	done < <(awk -F : '/^[^#]/ && !seen[$1]++ { print $1 }' "$violations")
 fi
-for script in "$(dirname "$list")"/sim/known/*; do
+for script in "$known"/*; do
 	[ ! -e "$script" ] || grep -q -F "known/${script##*/}" "$list" ||
+		grep -q -s "^${script##*/}, draw " "$violations" ||
 		complain "The list does not name $script."
 done
 echo "Known failures: $count"

@@ -147,6 +147,7 @@ relay_leave_ask(struct totem *t, uint32_t slot)
 	wire_ring_id_put(&control.body, &ring->id);
 	(void) send_to_one(t, &control,
 	    ring->to[(ring->my_index + peer->leave_asks++) % ring->to_count]);
+	t->stats.heartbeat_tx++;
 }
 
 /* The copies of one frame for different nodes have the same counter. */

@@ -10,10 +10,8 @@ sweep "$vc" "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-ma
 SIM_STALL=yes sweep "$vc" "${SIM_FIRST:-1}" 8 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
 SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
-# Seed 88 has the history of a known failure, which test/known.sh plays.
-SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-87}" --nodes-min 2 \
+SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
-SIM_QUORUM=progress sweep "$vc" 89 12 --nodes-min 2 --nodes-max 7 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 6 --seconds 15 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \

@@ -55,6 +55,10 @@ ok "a seed with all its violations counts once" bounds_ends 0 'Known failures: 1
 ok "that seed was run" grep -q -x '7 1' arguments
 ok "so does a script" bounds_ends 0 'Known failures: 1' "${both[@]/seed/a.day, draw}"
 ok "that draw was played" grep -q 'bounds/a.day --draw 7$' arguments
+: > sim/known/a.day
+ok "a script may be in sim/known" bounds_ends 0 'Known failures: 1' "${both[@]/seed/a.day, draw}"
+ok "that one was played" grep -q 'known/a.day --draw 7$' arguments
+rm sim/known/a.day
 ok "an unlisted exclusion is an error" bounds_ends 1 "> seed 7: $excludes" "seed 7: $waits"
 ok "so is a violation that is gone" bounds_ends 1 '< seed 7: gone' "${both[@]}" "seed 7: gone"
 ok "and a longer wait" bounds_ends 1 "> seed 7: $waits" "${both[@]/2 s/1 s}"

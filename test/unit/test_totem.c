@@ -570,7 +570,7 @@ START_TEST(idle_token_rests)
 	run_until(clock_ns + 2 * SEC_NS);
 	ck_assert_uint_gt(totem_stats(pair[0])->token_tx, tokens);
 	ck_assert_uint_le(totem_stats(pair[0])->token_tx, tokens + 42);
-	ck_assert_uint_le(totem_stats(pair[0])->heartbeat_tx, 1);
+	ck_assert_uint_eq(totem_stats(pair[0])->heartbeat_tx, 0);
 	ck_assert_int_eq(totem_state(pair[0]), TOTEM_OPERATIONAL);
 	pair_teardown();
 }

@@ -123,7 +123,6 @@ probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
 void
 detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	t->watch[slot].has_probed = true;
 	lease_on_wish(t, slot, probe);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
 	stall_on_probe(t, slot, probe);
@@ -197,7 +196,6 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	if (number - 1 >= peer->paths.answers.asked || !has_possible_time)
 		return;
 	t->pause.is_echoed |= answer->sent_ns >= t->pause.ended_ns;
-	watch->has_probed = true;
 	lease_on_wish(t, slot, answer);
 	trip_count(&t->routing, &peer->paths.round_trips, t->now_ns - answer->sent_ns);
 	bridges_content(t, slot);
@@ -389,38 +387,22 @@ outsider_watch(struct totem *t, uint32_t slot)
 	return t->watch[slot].asked_ns + pause_ns;
 }
 
-/* The next two members get heartbeats until a probe or an answer has come from them. */
+/* A node that is alone has no token, and notices its pauses by this timer. */
 static uint64_t
-heartbeats_send(struct totem *t)
+beat_due_ns(struct totem *t)
 {
 	const struct ring *ring = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY
 	    ? t->forming : t->ours;
-	const bool due = t->beat_ns <= t->now_ns;
-	bool wanted = ring->member_count <= 1;	/* A node that is alone still notices its pauses. */
 
-	if (due)
+	if (t->beat_ns <= t->now_ns)
 		t->beat_ns = t->now_ns + t->timing.heartbeat_ns;
-	for (size_t i = 1; i <= NEIGHBOURS && i < ring->member_count; i++) {
-		const uint32_t slot = ring->slot[(ring->my_index + i) % ring->member_count];
-		const struct peer *peer = &t->peer[slot];
-		const struct watch *watch = &t->watch[slot];
-		struct control control;
-
-		wanted |= !watch->has_probed;
-		if (watch->has_probed || !due || t->state == TOTEM_GATHER)
-			continue;
-		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
-		wire_ring_id_put(&control.body, &t->ours->id);
-		(void) send_to_one(t, &control, peer->node_id);
-		t->stats.heartbeat_tx++;
-	}
-	return wanted ? t->beat_ns : NEVER;
+	return ring->member_count <= 1 ? t->beat_ns : NEVER;
 }
 
 void
 detector_watch(struct totem *t)
 {
-	uint64_t next_ns = ns_sooner(heartbeats_send(t), t->now_ns + overdue_ns(t));
+	uint64_t next_ns = ns_sooner(beat_due_ns(t), t->now_ns + overdue_ns(t));
 
 	stall_look(t);
 	next_ns = ns_sooner(next_ns, receipts_watch(t));
@@ -496,7 +478,6 @@ detector_on_restart(struct totem *t, uint32_t slot)
 	watch->receipt = (struct receipt) { .counter = 0 };
 	missing_forget(t, slot);
 	watch->withheld.lease_ns = 0;
-	watch->has_probed = false;
 	watch->refusal.recorded = 0;
 	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
 	watch->told_until_ns = 0;

@@ -92,7 +92,6 @@ struct watch {			/* of one peer, in the same slot as its struct peer */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint64_t cleared_ns;	/* when it was first heard, a verdict ended, or we resumed */
 	uint32_t probes_sent;	/* since it is suspected */
-	bool has_probed;	/* or answered a probe, so it gets no heartbeats */
 	uint64_t blamed_ns;	/* the last verdict for a stall */
 	struct rejoin rejoin;
 	struct missing missing;
