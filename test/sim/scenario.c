@@ -373,7 +373,12 @@ END_TEST
 static enum sim_verdict
 keep_answers(struct sim *, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
-	if (from == 2 && to == 0 && data[FRAME_TYPE_AT] == WIRE_PROBE_ACK && kept_count < 2)
+	struct wire_header header;
+
+	if (from != 2 || to != 0 || data[FRAME_TYPE_AT] != WIRE_PROBE_ACK || kept_count == 2)
+		return FRAME_PASS;
+	ck_assert_int_eq(wire_open(data, len, /* sealed= */ true, &header), TOTEM_ACCEPTED);
+	if ((header.flags & (WIRE_FLAG_PATH | WIRE_FLAG_RECEIPT | WIRE_FLAG_BRIDGE_PROBE)) == 0)
 		kept[kept_count++] = frame_new(data, len);
 	return FRAME_PASS;
 }
@@ -386,6 +391,10 @@ START_TEST(late_answers)
 
 	kept_count = 0;
 	sim->filter = keep_answers;
+	/* The failure detector probes only while the token is overdue. */
+	host_pause(sim, &sim->host[1]);
+	sim_run_for(sim, 500 * MS_NS);
+	host_resume(sim, &sim->host[1]);
 	sim_run_for(sim, 3 * SEC_NS);
 	sim->filter = nullptr;
 	ck_assert_uint_eq(kept_count, 2);
