@@ -5,6 +5,7 @@
 Only the old daemon knows how it reads the file, so this must happen before the installation.
 """
 import re
+import shlex
 from pathlib import Path
 from typing import Any, Collection, Mapping
 
@@ -13,14 +14,13 @@ from ..common.constants import SEALING_KEYS, VOTEQUORUM
 from ..common.edit import Text
 from ..common.programs import command
 from ..common.questions import PID
-from .core import daemon_uid, trial
+from ..common.remarks import USUAL_NOTE
+from .core import trial
 from .obstacles import read
 
 PROVIDER = "quorum.provider"
 CLEAR = {"totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
 OWN_ENGINES = {"cfg", "cmap", "cpg", "quorum", "sam", "testquorum", "votequorum"}
-KEY_FAULT = re.compile(r"other users can write the key file .*"
-                       r"|(the key file .* belongs to another user.*)")
 
 
 def _keys(program: str, text: str) -> dict[str, str]:
@@ -87,8 +87,15 @@ def look(program: str, text: str, offered: Collection[str]) -> dict[str, Any]:
             "watchdog": device if device.startswith("/") else None}
 
 
-def key_check(program: str, file: Path) -> None:
-    """The old daemon only warns of a key file that others control.  It may not run as root."""
-    found = KEY_FAULT.search(command(program, "-t", "-c", str(file)).stderr)
-    if found and not (found[1] and daemon_uid()):
-        raise Failure(f"The new daemon would not start, because {found[0]}")
+def key_check(program: str, text: str, directory: Path) -> None:
+    """The old daemon accepts a key file that other users can write."""
+    named = _keys(program, text).get("totem.keyfile")
+    file = Path("/", named) if named else directory / "authkey"
+    is_in_text = not named and Text(text).find("totem.key")
+    if is_in_text or not file.exists() or not file.stat().st_mode & 0o022:
+        return
+    with trial(text) as (copy, run):
+        is_encrypted = USUAL_NOTE in run(program, "-t", "-c", str(copy)).stderr
+    if is_encrypted:
+        raise Failure("The new daemon would not start, because other users can write the key "
+                      f"file. Run there: {shlex.join(['chmod', '400', str(file)])}")

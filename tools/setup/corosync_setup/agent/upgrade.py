@@ -71,7 +71,7 @@ class Upgrader:
         if not program or text is None:
             return None
         found = old_defaults.look(program, text, old_defaults.engines())
-        old_defaults.key_check(program, self.agent.file)
+        old_defaults.key_check(program, text, self.agent.directory)
         if found["changes"]:
             self.texts = text, found["text"]
         return found
