@@ -53,6 +53,7 @@ cluster_tests += test/cluster/setup_device.test test/cluster/setup_witness.test
 EXTRA_DIST += test/cluster/pair.bash test/cluster/witness_pacemaker.test
 cluster_tests += test/cluster/setup.test test/cluster/setup_change.test
 cluster_tests += test/cluster/setup_upgrade.test
+cluster_tests += test/cluster/setup_defaults.test
 cluster_tests += test/cluster/setup_files.test test/cluster/reports.test
 cluster_tests += test/cluster/setup_names.test test/cluster/setup_timeouts.test
 cluster_tests += test/cluster/setup_advice.test test/cluster/setup_rename.test

@@ -11,6 +11,7 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py \
 	test/unit/test_pages.sh test/unit/test_setup_witness.py \
 	test/unit/test_setup_time.py test/unit/test_setup_judge.py test/unit/test_setup_files.py \
+	test/unit/test_setup_defaults.py \
 	test/unit/test_setup_past.py test/unit/test_setup_uidgid.py test/unit/test_setup_status.py
 unit_scripts += test/unit/test_explain.py
 unit_scripts += test/unit/test_hardening.sh
