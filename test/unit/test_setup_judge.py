@@ -176,10 +176,25 @@ class Faults(unittest.TestCase):
         self.assertEqual((new, [danger.kind for danger in left]), ([], ["sbd and silence"]))
 
     def test_pacemaker_must_wait_for_sbd(self):
-        rules = Rules({1: 1, 2: 1, 3: 1})
-        for watchdog_s, wait_ms, is_safe in ((15, 30000, True), (15, 29000, False), (15, 0, True),
-                                             (3, 7000, False), (3, -1, False), (5, -1, True)):
+        for silence_ms, watchdog_s, wait_ms, is_safe in (
+                (4500, 15, 30000, True), (4500, 15, 29000, False), (4500, 15, 0, True),
+                (4500, 10, -1, True), (4500, 9, -1, False), (1000, 3, 8000, False),
+                (1000, 3, 9000, True), (1000, 15, 32000, False), (1000, 15, 33000, True)):
+            rules = Rules({1: 1, 2: 1, 3: 1}, silence_ms=silence_ms)
             self.assertEqual(not dangers(cluster(rules, watchdog_s, wait_ms=wait_ms)), is_safe)
+
+    def test_the_wait_covers_a_member_that_is_cut_off_during_its_fence(self):
+        """Such a member misses the order, and keeps quorum for the silence."""
+        def refusals(wait_s, **facts):
+            picture = cluster(rules_of(file(3)), 5, wait_ms=1000 * wait_s, **facts)
+            return [each.text.split()[-1] for each in dangers(picture) if not each.is_mild]
+
+        for wait_s, advice in (-1, ["16s"]), (10, ["16s"]), (15, ["16s"]), (16, []):
+            self.assertEqual(refusals(wait_s), advice)
+        self.assertEqual(refusals(16, patience_ms=7000), ["17s"])
+        self.assertEqual(self.reload(cluster(rules_of(file(3)), 15, wait_ms=30000),
+                                     file(3, **{"totem.silence_timeout": "11000"})),
+                         ["watchdog fence"])
 
     def test_the_advice_for_sbd_lets_a_fence_end(self):
         for word, watchdog_s, wait_s in itertools.product(("stonith", "fencing"), (15, 30, 47),
@@ -236,9 +251,9 @@ class Faults(unittest.TestCase):
 
     def test_pacemaker_waits_longer_before_the_watchdog_grows(self):
         """Pacemaker ends, and sbd resets the node, if the wait is shorter than the watchdog."""
-        [danger] = dangers(cluster(Rules({1: 1}, silence_ms=40000), 5, wait_ms=10000))
-        self.assertRegex(danger.text, "SBD_WATCHDOG_TIMEOUT=43 .* stonith-timeout --update 104s && "
-                         ".* stonith-watchdog-timeout --update 86s && corosync-setup restart$")
+        [danger] = dangers(cluster(Rules({1: 1}, silence_ms=40000), 5, wait_ms=50000))
+        self.assertRegex(danger.text, "SBD_WATCHDOG_TIMEOUT=43 .* stonith-timeout --update 106s && "
+                         ".* stonith-watchdog-timeout --update 88s && corosync-setup restart$")
 
     def test_msgwait_must_fit_stonith_timeout(self):
         for limit_ms, expected in (0, ["disk fence timeout"]), (144000, []):

@@ -116,8 +116,8 @@ class Judge(Case):
     def test_the_limits_include_its_timeout(self):
         file = self.file().assigned({"totem.silence_timeout": "4000"})
         self.assertEqual(kinds(cluster(file, 7)), ["sbd and witness"])
-        self.assertEqual(kinds(cluster(file, 8, wait_ms=18000)), ["watchdog fence"])
-        self.assertEqual(kinds(cluster(file, 8, wait_ms=19000, is_proxmox=True)), [])
+        self.assertEqual(kinds(cluster(file, 8, wait_ms=19000)), ["watchdog fence"])
+        self.assertEqual(kinds(cluster(file, 8, wait_ms=20000, is_proxmox=True)), [])
         slow = rules_of(file.assigned({"quorum.witness_timeout": "36001"}))
         present = cluster(file, is_proxmox=True)
         self.assertEqual([danger.kind for danger in weigh(present, [present.loaded(slow)])[0]],

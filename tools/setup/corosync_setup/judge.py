@@ -22,6 +22,7 @@ DEVICE_TIMEOUT_MIN_MS = 1250    # corosync-qnetd refuses more frequent heartbeat
 PROXMOX_MS_MAX = 40000          # after a longer time, a node that is cut off can outlive its lock
 FENCE_LIMIT_MS = 60000          # the default of stonith-timeout
 SBD_LOOK_MS = 1000              # sbd learns so late that quorum has ended
+SBD_PATIENT_S = 4               # it feeds its watchdog for so long after the last good news
 ROOM_S = 3                      # advice keeps this distance from a limit, and from a time of 0
 
 
@@ -241,9 +242,16 @@ def _limit_lines(picture: Picture, fence_s: int) -> list[str]:
 
 
 def _wait_lines(picture: Picture, watchdog_s: int) -> tuple[list[str], list[str]]:
-    """Returns the commands for the limit and the wait.  A negative wait is twice the watchdog."""
+    """Returns the commands for the limit and the wait.  A negative wait is twice the watchdog.
+
+    The wait may begin just when its target is cut off, which then keeps quorum for the silence.  And a
+    daemon that resumes from a pause lets sbd feed the watchdog once more, just before its end.
+    """
     wait_s = picture.wait_ms / 1000 if picture.wait_ms >= 0 else 2 * watchdog_s
-    safe_s = max(2 * watchdog_s, watchdog_s + 5) + math.ceil(picture.rules.witness_ms / 1000)
+    silence_s = math.ceil(max(picture.rules.silence_ms, picture.patience_ms) / 1000)
+    resume_s = watchdog_s + max(0, SBD_PATIENT_S - picture.rules.silence_ms // 1000)
+    safe_s = (watchdog_s + max(resume_s, silence_s + SBD_PATIENT_S + SBD_LOOK_MS // 1000)
+              + math.ceil(picture.rules.witness_ms / 1000))
     is_short = 0 < wait_s < safe_s
     return (_limit_lines(picture, safe_s if is_short else math.ceil(wait_s)),
             [_option_line(picture, "stonith-watchdog-timeout", safe_s)] * is_short)
