@@ -3,7 +3,7 @@
 # where the packages cannot be downloaded.  They stay unpacked until `make distclean`.
 cluster_tests += test/cluster/pacemaker.test
 cluster_tests += test/cluster/qnetd.test test/cluster/notifyd.test
-cluster_tests += test/cluster/sbd.test
+cluster_tests += test/cluster/sbd.test test/cluster/sbd_outage.test
 cluster_tests += test/cluster/fencing.test
 cluster_tests += test/cluster/booth.test
 cluster_tests += test/cluster/shells.test

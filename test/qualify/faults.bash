@@ -277,8 +277,7 @@ outage_under_end() { :; }
 # The node returns just before, during or just after its exclusion.
 over_timeout() { "$1" $((timeout_max_ms + 100 + dice % 1000)); }	# FUNCTION
 
-# sbd without a disk cannot safely fence a node that returns; see docs/fencing.md.
-pause_over_fits() { [ "$fencing" != sbd ] && crash_fits; }
+pause_over_fits() { crash_fits; }
 pause_over_begin() { doom_side 'pause|silence' "$a"; over_timeout machine_pause; }
 pause_over_end() { :; }
 

@@ -109,7 +109,7 @@ needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 
 # A node may be back from a crash, a pause or an outage before Pacemaker has ordered the fence.
 # With sbd, a crashed daemon is not restarted.  A lossy node stays while nobody must wait for it.
-may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:!(sbd)|sick:*) ]]; } # FAULT
+may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:*|sick:*) ]]; } # FAULT
 
 # The watchdog of systemd restarts a hung daemon whose node Pacemaker does not fence.
 may_be_restarted() { [ "$fencing" = switch ] && kind_is "$id" hang && may_be_forgotten "$a"; }

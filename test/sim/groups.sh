@@ -10,6 +10,8 @@ sweep "$vc" "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-ma
 SIM_STALL=yes sweep "$vc" "${SIM_FIRST:-1}" 8 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
 SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
+SIM_SBD=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_SBD_SEEDS:-20}" --nodes-min 2 \
+	--nodes-max 6 --seconds 15 --jobs 2 --quiet
 SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \

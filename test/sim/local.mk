@@ -69,7 +69,7 @@ test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
 	test/sim/cpg/patience.c test/sim/cpg/forecast.c test/sim/cpg/everyday_missed.c \
-	test/sim/cpg/outdated.c test/sim/cpg/refusal_tap.c test/sim/cpg/refusal_tap.h
+	test/sim/cpg/fence.c test/sim/cpg/outdated.c test/sim/cpg/refusal_tap.c test/sim/cpg/refusal_tap.h
 test_sim_vc_SOURCES += $(mixed_sources)
 test_sim_vc_LDFLAGS += -Wl,--wrap=host_node_info,--wrap=outdated_on_probe
 test_sim_vc_LDFLAGS += $(mixed_ldflags)

@@ -75,6 +75,7 @@ static const struct {
 	SETUP("SIM_WITNESS", "yes"),
 	SETUP("SIM_BYPASS", "yes"),
 	SETUP("SIM_BYPASS", "no"),
+	SETUP("SIM_SBD", "yes"),
 #undef SETUP
 };
 

@@ -127,6 +127,7 @@ enum plan_setup {
 	SETUP_WITNESS = 8,
 	SETUP_BYPASS = 16,
 	SETUP_NO_BYPASS = 32,
+	SETUP_SBD = 64,
 };
 
 struct act {

@@ -152,6 +152,7 @@ sim_step(struct sim *sim)
 		host_happening(sim, &next);
 		break;
 	case HAPPEN_CLIENT:
+	case HAPPEN_RESET:
 		sim->options.app->happening(sim, &next);
 		break;
 	case HAPPEN_LOAD:

@@ -57,6 +57,7 @@ enum sim_happening {
 	HAPPEN_LIST,	/* the node list changes, or a removed `host` leaves (lists.c) */
 	HAPPEN_LIST_TAKE,	/* the host uses the latest node list */
 	HAPPEN_LINKS,		/* the next fault of links */
+	HAPPEN_RESET,		/* the application has ended the daemon of `host` */
 };
 
 enum sim_trial {		/* a small mishap on a cluster at rest (trial.c) */

@@ -4,7 +4,7 @@ votequorum_la_SOURCES = exec/engines/votequorum/votequorum.c exec/engines/votequ
 	exec/engines/votequorum/votequorum_client.c exec/engines/votequorum/votequorum_device.c \
 	exec/engines/votequorum/votequorum_engine.h exec/engines/votequorum/votequorum_lease.c \
 	exec/engines/votequorum/votequorum_message.c exec/engines/votequorum/votequorum_message.h \
-	exec/engines/votequorum/votequorum_nodes.c \
+	exec/engines/votequorum/votequorum_nodes.c exec/engines/votequorum/votequorum_fence.c \
 	exec/engines/votequorum/votequorum_report.c \
 	exec/engines/votequorum/votequorum_settings.c exec/engines/votequorum/votequorum_store.c \
 	exec/engines/votequorum/votequorum_sync.c exec/engines/votequorum/votequorum_check.c \

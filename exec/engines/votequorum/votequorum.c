@@ -160,6 +160,8 @@ deliver_state(struct vq *vq, struct vq_node *node, const struct vq_message *mess
 		vq->held_ns = held_ns;
 	if ((message->flags & VQ_INFO_LOWERED) != 0 && message->ring_seq > vq->told.ring.seq)
 		vq->own_raised = 0;
+	if (message->flags == VQ_INFO_SERVED)
+		vq_deliver_served(vq, node, message->ring_seq);
 	if (message->ring_seq != vq->ring_id.seq)
 		return;			/* a vote for an earlier ring */
 	node->flags = message->flags;
@@ -293,6 +295,10 @@ vq_expire(void *instance)
 	vq_state_look(vq);
 	vq_flush(vq);
 	vq_lease_look(vq);
+	if (is_due(vq, VQ_TIMER_FENCE, now_ns)) {
+		vq_fence_expire(vq);
+		vq_timer_set(vq, VQ_TIMER_FENCE, 0);
+	}
 }
 
 /* --- beginning and end --- */

@@ -29,6 +29,8 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	uint32_t state;			/* VOTEQUORUM_NODESTATE_* */
 	bool heard;			/* it has announced itself in this ring */
 	bool was_heard;			/* in any ring since it last joined */
+	uint64_t met_seq;		/* the last ring in which it did; 0: there was none */
+	bool is_cleared;		/* F3 or F4 has judged it since it last joined */
 	bool pleads;			/* it has said before that it has quorum to lose */
 	bool confirmed;			/* it has stored record.next */
 	bool removed;			/* from the node list, since the daemon started */
@@ -80,6 +82,7 @@ enum vq_timer {
 	VQ_TIMER_STORE,			/* the next attempt */
 	VQ_TIMER_REQUEST,		/* the client stops waiting for its change */
 	VQ_TIMER_REPORT,		/* the latest time for a line in the log */
+	VQ_TIMER_FENCE,			/* quorum must be back after a pause (F5) */
 	VQ_TIMER_COUNT
 };
 
@@ -132,6 +135,7 @@ struct vq {
 	struct vq_offers offers;
 	bool info_sent;			/* by this node in it */
 	uint32_t plea_sent;		/* the same; its flags */
+	bool served_sent;		/* the same for `served_seq`, if that is to be sent */
 	bool holds_up;			/* this node has a reason to wait in its synchronisation */
 	uint64_t held_ns;		/* until then a member has said that it is bound */
 	uint64_t formed_ns;		/* when it was installed */
@@ -139,6 +143,7 @@ struct vq {
 	uint32_t announced;		/* the flags that this node has sent last */
 
 	struct cs_quorum told;		/* to the daemon */
+	uint64_t served_seq;		/* the last ring in which that was quorum; 0: none */
 	bool has_wait_keys;
 	bool news;			/* clients and the log do not know that yet */
 	bool was_quorate;		/* as the log says */
@@ -262,6 +267,15 @@ bool vq_is_sure(const struct vq *vq);
 /* votequorum_outdated.c: a node that was refused for its file */
 void vq_outdated_read(struct vq *vq);		/* sets `outdated` and `refused` */
 void vq_outdated_changed(struct vq *vq);	/* also acts on them */
+
+/* votequorum_fence.c: a node that Pacemaker may be fencing through diskless sbd */
+int vq_fence_announce(struct vq *vq);	/* first in each synchronisation; 0 or -errno */
+void vq_fence_part(struct vq *vq, const struct cs_configuration *transitional);
+void vq_fence_pause(struct vq *vq, uint64_t now_ns, uint64_t pause_ns);
+/* These may end the daemon.  The second is for when all members have announced themselves. */
+void vq_deliver_served(struct vq *vq, struct vq_node *node, uint64_t served_seq);
+void vq_fence_look(struct vq *vq);
+void vq_fence_expire(struct vq *vq);
 
 /* votequorum_tie.c: which half could get quorum */
 /* Tell the daemon which part of the nodes could get quorum, if that has changed. */

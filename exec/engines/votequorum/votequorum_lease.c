@@ -85,6 +85,7 @@ vq_pause_look(struct vq *vq, uint64_t now_ns)
 	if (!has_paused)
 		return;
 	vq->timer[VQ_TIMER_LOOK] = now_ns;
+	vq_fence_pause(vq, now_ns, pause_ns);
 	/* The other nodes may have been stopped, too.  They get as long again to resume.  After a
 	 * pause that has ended the leases, the ring must also have time to exclude one of them. */
 	until_ns = now_ns + (pause_ns < vq->silence_ns ? pause_ns : vq->silence_ns + VQ_FORMING_NS)
@@ -136,6 +137,7 @@ tell(struct vq *vq, bool quorate, uint64_t until_ns)
 	told->quorate = quorate;
 	told->until_ns = until_ns;
 	told->ring = vq->active ? vq->ring_id : told->ring;
+	vq->served_seq = quorate ? told->ring.seq : vq->served_seq;
 	told->expected_votes = result->expected_votes;
 	told->total_votes = result->total_votes;
 	told->quorum_votes = result->quorum_votes;
@@ -203,6 +205,8 @@ vq_lease_look(struct vq *vq)
 		vq->doubt_ns = 0;
 		tell(vq, granted, until_ns);
 	}
+	if (vq_is_sure(vq))
+		vq->timer[VQ_TIMER_FENCE] = 0;
 	/* The leases are renewed meanwhile, so the time in the answer never comes. */
 	if (until_ns > now_ns && until_ns != UINT64_MAX)
 		look_ns = vq_sooner(look_ns, until_ns - now_ns > VQ_POLL_NS

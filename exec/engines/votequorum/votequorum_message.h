@@ -32,6 +32,7 @@
  * after.  A node that delays its INFO may send STATE with ring_seq 0 before.  Its flags have
  * VQ_INFO_SERVES, or in the place of VQ_INFO_NAME the seconds for which it is bound, or both.
  * STATE with only VQ_INFO_LOWERED may also come before, and has the ring_seq of an earlier ring.
+ * So may STATE with only VQ_INFO_SERVED, whose ring_seq is 0 if the sender has never had quorum.
  */
 #ifndef ENGINES_VOTEQUORUM_MESSAGE_H
 #define ENGINES_VOTEQUORUM_MESSAGE_H

@@ -15,6 +15,7 @@
 #define VQ_INFO_DEVICE_ALIVE	4u	/* which has polled in time, */
 #define VQ_INFO_DEVICE_VOTES	8u	/* votes for this ring, */
 #define VQ_INFO_MASTER_WINS	16u	/* and may decide alone */
+#define VQ_INFO_SERVED		32u	/* STATE: it has last had quorum in that earlier ring */
 #define VQ_INFO_BOUND		64u	/* an absent node may still count on it (R29) */
 #define VQ_INFO_REMEMBERS	256u	/* it has stored voters; if not, see R27 */
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */

@@ -24,12 +24,13 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq->ring_has_ended = configuration->kind != CS_CONFIG_REGULAR;
 	if (vq->ring_has_ended) {
 		vq_lease_part(vq, configuration);
+		vq_fence_part(vq, configuration);
 		return;
 	}
 	vq->ring_id = configuration->ring;
 	vq->forming = (struct vq_ring) { .count = 0 };
 	vq->offers.sets_count = 0;
-	vq->info_sent = false;
+	vq->info_sent = vq->served_sent = false;
 	vq->plea_sent = 0;
 	vq->formed_ns = vq->begin_ns = vq_now_ns(vq);
 	vq->proposing = vq->shrink_due = vq->confirm_due = false;
@@ -114,6 +115,8 @@ vq_sync_process(void *instance)
 	const uint64_t now_ns = vq_now_ns(vq);
 	struct vq_waits waits = { .last = VQ_WAIT_NONE };
 
+	if (vq_fence_announce(vq) < 0)
+		return -EAGAIN;
 	vq_pause_look(vq, now_ns);
 	/* Nothing arrives while a member pauses or is cut off, so the early time begins again.  An
 	 * idle ring shows only in each heartbeat that it delivers. */
@@ -140,6 +143,7 @@ vq_sync_process(void *instance)
 	}
 	if (!all_are_heard(vq))
 		return -EAGAIN;
+	vq_fence_look(vq);
 	vq_raised_follow(vq, &vq->forming.record.current);
 	return sets_send(vq);
 }
@@ -154,6 +158,7 @@ vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message)
 	if (vq->active || !vq_is_this_ring(vq, &message->ring) || node->heard || !node->present)
 		return;
 	node->heard = node->was_heard = true;
+	node->met_seq = vq->ring_id.seq;
 	node->votes = message->votes;
 	node->expected_votes = message->expected_votes;
 	node->flags = message->flags;

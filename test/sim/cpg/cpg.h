@@ -164,6 +164,13 @@ struct cpg_node {
 		uint64_t tokens;	/* that the node had got when it was checked last */
 		uint32_t visits;	/* of the token in a row, in a forbidden bypass */
 	} spare;
+	struct fence_watch {
+		bool has_pacemaker, has_sbd;
+		bool has_ended;		/* its daemon, whose host is about to be reset */
+		bool was_passed;	/* others have had quorum since it had, without it */
+		uint32_t fencers;	/* those of them that may have ordered its fence */
+		uint64_t active_seq, served_seq;	/* its last ring; the last quorate one */
+	} fence;
 };
 
 /* node.c */
@@ -202,6 +209,14 @@ uint64_t patience_long_ns(const struct sim *sim, uint32_t file);
 struct totem_timing patience_timing(const struct cpg_node *node);	/* also sets its keys */
 int patience_command(void *node, enum cs_command command, const void *data, size_t len);
 bool patience_ask(struct sim *sim, uint32_t host, uint32_t seconds);	/* in a program */
+/* fence.c */
+void fence_start(struct cpg_node *node);
+[[gnu::noreturn]] void fence_fail(void *node, const char *engine, const char *why);
+/* These call the engines, and return false if the daemon has ended. */
+bool fence_deliver(struct cpg_node *node, struct totem_output *output);
+bool fence_turn(struct cpg_node *node, bool *ret_input);
+void fence_check(struct cpg_node *node);
+void fence_reset(struct sim *sim, const struct happening *happening);
 /* spare.c */
 void spare_configure(struct cpg_node *node);
 void spare_check(struct cpg_node *node);

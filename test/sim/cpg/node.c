@@ -200,7 +200,8 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	node_barrier(node, output);
 	if (output->part_count > 0)
 		in_parts.data = nullptr;	/* as the daemon gets it */
-	engines_deliver(node->engines, &in_parts);
+	if (!fence_deliver(node, &in_parts))
+		return;
 	/* Programs rarely see a late report, because the first message is mostly one of cfg. */
 	if (!was_active && engines_active(node->engines) && node->engines->quorum_is_new)
 		judge_fail(sim, C16_QUORUM_ORDER, "node %u is active, and has not reported quorum",
@@ -213,6 +214,7 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 		node->told_members = node->members;
 		node->told_files = node->ring_files;
 	}
+	fence_check(node);
 	watch_settle(node);
 	node->tag.place = 0;
 }
@@ -261,6 +263,8 @@ node_configuration(struct sim *sim, struct host *host, const struct totem_config
 {
 	struct cpg_node *node = cpg_node_of(sim, host->index);
 
+	if (node->fence.has_ended)
+		return;
 	cpg_now_acting = node;
 	if (config->kind == TOTEM_TRANSITIONAL) {
 		node->tag.transitional = node->tag.boundary = true;
@@ -309,6 +313,7 @@ node_start(struct sim *sim, struct host *host)
 		.instance = "", .log = node_log, .command = patience_command,
 		.config_read = files_read, .config_use = files_use, .config_common = files_common,
 		.wake = node_quiet, .turned = node_quiet, .ready = node_quiet, .host = node,
+		.fail = fence_fail,
 	};
 
 	cpg_now_acting = node;
@@ -327,6 +332,7 @@ node_start(struct sim *sim, struct host *host)
 	files_take(node, node->file_on_disk);
 	cs_assert(engines_new(&config, &node->engines) == 0);
 	cs_assert(engines_count(node->engines) >= 2);
+	fence_start(node);
 }
 
 static void
@@ -381,7 +387,9 @@ node_turn(struct sim *sim, struct host *host)
 	keep_turn(node);
 	blocks_turn(node);
 	files_turn(node);
-	input = engines_turn(node->engines, host_clock(sim, host));
+	if (!fence_turn(node, &input))
+		return false;
+	fence_check(node);
 	node_timer(sim, node);
 	quorum_check(node);
 	spare_check(node);
@@ -394,6 +402,10 @@ node_happening(struct sim *sim, const struct happening *happening)
 {
 	struct cpg_node *node;
 
+	if (happening->kind == HAPPEN_RESET) {
+		fence_reset(sim, happening);
+		return;
+	}
 	if (happening->kind == HAPPEN_CLIENT) {
 		link_happening(sim, happening);
 		return;
