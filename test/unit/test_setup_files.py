@@ -157,7 +157,7 @@ def generated(rng):
              for i in range(1, count + 1)]
     interface = ("interface", [("linknumber", 0), ("bindnetaddr", "192.0.2.0")]
                  + some(("mcastport", 5500)))
-    sections = [("totem", [("version", 2), ("cluster_name", "shop")] + some(
+    sections = [("totem", [("version", 2), ("cluster_name", "shop"), ("secauth", "off")] + some(
                     ("token", 2000), ("config_version", 7), ("keyfile", "etc/key"), interface)),
                 ("quorum", [("provider", "corosync_votequorum"), ("expected_votes", count)]),
                 *some(("logging", [("debug", "off")]), ("totem", [("netmtu", 1400)]))]
@@ -174,6 +174,10 @@ def main(count=40, seed=1):
     files = {path.name: path.read_bytes() for each in SAMPLES for path in sorted(TOP.glob(each))}
     files.update({f"seed {n}": generated(random.Random(n)) for n in range(seed, seed + count)})
     with tempfile.TemporaryDirectory() as directory:
+        key = Path(directory, "usual.key")
+        key.write_bytes(b"k" * 128)
+        key.chmod(0o400)
+        os.environ["COROSYNC_TOTEM_AUTHKEY_FILE"] = str(key)
         os.symlink("real", f"{directory}/corosync.conf")
         results = {name: found for name, data in files.items()
                    if (found := faults(data, directory)) is not None}
