@@ -398,7 +398,7 @@ class OverTheRelease(Refusals):
         self.program("usr/sbin/corosync", f"""{self.variables} exec {RELEASE}/corosync \\
             --run-dir {self.root}/run "$@\"""")
         self.program("bin/systemctl", f"""cd {self.root}; case $* in
-            *daemon-reload) cp unit loaded ;; *NeedDaemonReload*) cmp -s unit loaded || echo yes ;;
+            *daemon-reload) cp unit loaded ;;
             *--property*) [ "$SYSTEMD_OFFLINE" = 1 ] || cat loaded ;; esac""")
         self.unit(MainPID=0)
 
