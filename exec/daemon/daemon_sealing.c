@@ -175,6 +175,17 @@ is_exposed(const struct daemon *d)
 #define EXPOSED_TEXT	"Other users can read the secret key in %s. Put it into a file of its " \
 	"own (totem.keyfile), or use this command: chmod 600 %s"
 
+/* Proxmox writes the key file of a joining node so that all users can read it. */
+static void
+key_protect(const struct config *config)
+{
+	const char *path = daemon_key_path(config);
+
+	if (config->on_proxmox && config->sealing.key[0] == '\0' && key_file_protect(path))
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Other users could read the key file %s.  "
+		    "That permission has been removed.", path);
+}
+
 int
 daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 {
@@ -190,6 +201,7 @@ daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 	if (is_exposed(d))
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, EXPOSED_TEXT, d->options->config_file,
 		    d->options->config_file);
+	key_protect(&d->config);
 	r = daemon_key_load(&d->config, &d->keys.own, why);
 	if (r == 0 && why[0] != '\0')
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The secret is not safe: %s", why);

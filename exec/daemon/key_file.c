@@ -108,3 +108,19 @@ key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX], char why[KEY_
 		(void) close(fd);
 	return r;
 }
+
+bool
+key_file_protect(const char *path)
+{
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	struct stat status;
+	bool is_exposed, has_changed;
+
+	if (fd < 0)
+		return false;
+	is_exposed = fstat(fd, &status) == 0 && S_ISREG(status.st_mode)
+	    && (status.st_mode & (S_IRGRP | S_IROTH)) != 0;
+	has_changed = is_exposed && fchmod(fd, status.st_mode & ~(mode_t) (S_IRGRP | S_IROTH)) == 0;
+	(void) close(fd);
+	return has_changed;
+}

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The file with the cluster's secret key.  A key that other users of this machine can write is
- * refused.  One that they can read gets a warning, because Proxmox writes it so.
+ * refused.  One that they can read gets a warning.
  */
 #ifndef CORE_KEY_FILE_H
 #define CORE_KEY_FILE_H
@@ -17,4 +17,7 @@
  * it.  After a success it is empty, or a warning. */
 [[nodiscard]] int key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX],
     char ret_why[KEY_FILE_WHY_MAX]);
+/* Takes the right to read from other users, and returns whether it has.  key_file_read() reports
+ * whatever prevents that. */
+[[nodiscard]] bool key_file_protect(const char *path);
 #endif
