@@ -124,7 +124,7 @@ on_begin(void *host, uint32_t node_id)
 		daemon_engines_wait(d);
 		return r;
 	}
-	/* An outdated pmxcfs would accept writes until that of a restarted node has reconnected. */
+	/* An outdated pmxcfs would accept writes beside a node that has not waited for its own. */
 	if (d->config.on_proxmox)
 		totem_strict_start_set(shell_totem(d->shell));
 	notify_status("waiting for the first ring");

@@ -23,7 +23,7 @@ static const char *const read_only[] = {
 	"internal_configuration.", "runtime.services.", "runtime.config.", "runtime.totem.",
 	"runtime.members.", "runtime.connections.", "runtime.votequorum.", "uidgid.config.",
 	"system.", "nodelist.", "totem.crypto_", "config.reload_",
-	"config.totemconfig_reload_in_progress", "runtime.patience.",
+	"config.totemconfig_reload_in_progress", "runtime.patience.", "runtime.pmxcfs.",
 };
 
 /* Programs give commands with these keys.  Without the key there would be no more commands. */

@@ -136,6 +136,16 @@ barrier_send(struct engines *set)
 	return r;
 }
 
+/* A script may restart the next node as soon as this one has started, so its votes must count. */
+static void
+start_look(struct engines *set)
+{
+	if (set->has_started || !engines_active(set) || engines_pmxcfs_delays_start(set))
+		return;
+	set->has_started = true;
+	set->config.ready(set->config.host);
+}
+
 static void
 activated(struct engines *set)
 {
@@ -145,9 +155,8 @@ activated(struct engines *set)
 	if (!set->quiet || !set->was_ready)
 		engines_log(set, "MAIN", LOG_NOTICE, "Completed service synchronization, ready to "
 		    "provide service%s.", set->quorum.quorate ? "" : " when there is quorum");
-	if (!set->was_ready)
-		set->config.ready(set->config.host);
 	set->was_ready = true;
+	start_look(set);
 }
 
 /* Calls sync_process() of one engine, which is called again while it returns an error. */
@@ -492,5 +501,6 @@ engines_turn(struct engines *set, uint64_t now_ns)
 	drive(set);
 	feed(set);
 	engines_report(set);
+	start_look(set);
 	return input || set->open_wanted || set->sent_count != sent_count;
 }

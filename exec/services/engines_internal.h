@@ -62,6 +62,16 @@ struct engines_departure {
 	uint64_t at_ns;
 };
 
+enum pmxcfs_phase { PMXCFS_NONE, PMXCFS_ALONE, PMXCFS_MERGING, PMXCFS_RUNNING };
+
+struct pmxcfs_wait {
+	enum pmxcfs_phase phase;	/* PMXCFS_NONE: this is no Proxmox host */
+	uint64_t start_ns;		/* of the first ring; 0: it has not begun */
+	uint64_t left_ns;		/* when pmxcfs left its group; 0: it is not expected back */
+	bool is_joined;			/* as PMXCFS_KEY_JOINED had it at the last look */
+	bool is_awaited;		/* as PMXCFS_KEY_AWAITED has it */
+};
+
 struct engines {
 	struct engines_config config;
 	struct cs_host *host[SYNC_ENGINES_MAX];	/* ascending service ids */
@@ -75,6 +85,8 @@ struct engines {
 	bool open_wanted;		/* all active: open the application queue */
 	bool held;			/* clients wait for the synchronisation */
 	bool was_ready;
+	bool has_started;		/* ready() was called */
+	struct pmxcfs_wait pmxcfs;
 	bool quiet;			/* this ring is not told in the log */
 	unsigned int congested_count;
 	bool brake_wanted, brake_set;
@@ -147,6 +159,13 @@ int host_config_read(struct cs_host *host);
 int host_config_use(struct cs_host *host);
 int host_config_key(struct cs_host *host, enum cs_key_step step);
 const char *host_config_common(const struct cs_host *host);
+
+/* engines_pmxcfs.c */
+/* Before the ring and its engines start.  0 or -errno. */
+int engines_pmxcfs_begin(struct engines *set);
+void engines_pmxcfs_look(struct engines *set);
+uint64_t engines_pmxcfs_deadline(const struct engines *set);	/* UINT64_MAX: none */
+bool engines_pmxcfs_delays_start(const struct engines *set);
 
 /* host_keep.c */
 int host_keep(struct cs_host *host, const char *name, const void *data, size_t len);

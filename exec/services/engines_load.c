@@ -367,7 +367,10 @@ static int
 start_with_ring(struct engines *set)
 {
 	struct sync_engine engine[SYNC_ENGINES_MAX];
+	const int r = engines_pmxcfs_begin(set);
 
+	if (r < 0)
+		return r;
 	start_all(set);
 	sync_init(&set->sync, engine, engines_list(set, engine));
 	return set->fatal;

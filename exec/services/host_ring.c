@@ -47,7 +47,7 @@ engines_expire(struct engines *set, uint64_t now_ns)
 uint64_t
 engines_deadline(const struct engines *set)
 {
-	uint64_t deadline_ns = set->reports_left ? 0 : UINT64_MAX;
+	uint64_t deadline_ns = set->reports_left ? 0 : engines_pmxcfs_deadline(set);
 
 	for (size_t i = 0; i < set->count; i++)
 		if (set->host[i]->expire_ns != 0 && set->host[i]->expire_ns < deadline_ns)
@@ -164,6 +164,7 @@ engines_standing(struct engines *set)
 	if (set->bypass != set->config.config->bypass)
 		engines_spare_tell(set);
 	outdated_show(set);
+	engines_pmxcfs_look(set);
 }
 
 static bool

@@ -6,4 +6,5 @@ corosync_SOURCES += exec/services/engines.c exec/services/engines.h exec/service
 	exec/services/host.c exec/services/host_config.c exec/services/host_keep.c \
 	exec/services/host_rights.c exec/services/host_ring.c exec/services/host_store.c
 corosync_SOURCES += exec/services/host_clients.c exec/services/host_nodes.c \
-	exec/services/host_blocks.c exec/services/host_spare.c exec/services/turns.h
+	exec/services/host_blocks.c exec/services/host_spare.c exec/services/turns.h \
+	exec/services/engines_pmxcfs.c

@@ -39,6 +39,7 @@ bool kv_report(struct kv *store) { return false; }
 void engines_quorum(struct engines *set) { }
 void engines_quorum_look(struct engines *set) { }
 void engines_standing(struct engines *set) { }
+bool engines_pmxcfs_delays_start(const struct engines *set) { return false; }
 void engines_spare_tell(struct engines *set) { }
 void engines_departures(struct engines *set, const struct totem_configuration *config) { }
 bool engines_expire(struct engines *set, uint64_t now_ns) { return false; }

@@ -16,6 +16,8 @@ SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" -
 	--nodes-max 7 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 6 --seconds 15 --jobs 2 --quiet
+SIM_PROXMOX=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" 20 --nodes-min 2 --nodes-max 5 \
+	--seconds 15 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 4 --jobs 2 --quiet
 SIM_MISSED=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \

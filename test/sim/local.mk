@@ -51,7 +51,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	exec/services/engines.c exec/services/engines.h exec/services/engines_internal.h \
 	exec/services/engines_change.c exec/services/host_clients.c exec/services/host_nodes.c \
 	exec/services/engines_keys.c exec/services/engines_load.c exec/services/host.c exec/services/host_ring.c \
-	exec/services/host_spare.c \
+	exec/services/host_spare.c exec/services/engines_pmxcfs.c \
 	exec/services/host_config.c exec/services/host_rights.c exec/services/host_store.c exec/stats/stats.c \
 	exec/stats/stats.h exec/stats/stats_clients.c exec/stats/stats_internal.h \
 	exec/stats/latency.h exec/stats/stats_latency.c exec/stats/stats_links.c \
@@ -67,7 +67,7 @@ test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/fi
 test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/cpg/everyday_acts.c \
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
-test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
+test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/pmxcfs.c test/sim/cpg/blocks.c \
 	test/sim/cpg/patience.c test/sim/cpg/forecast.c test/sim/cpg/everyday_missed.c \
 	test/sim/cpg/fence.c test/sim/cpg/outdated.c test/sim/cpg/refusal_tap.c test/sim/cpg/refusal_tap.h
 test_sim_vc_SOURCES += $(mixed_sources)

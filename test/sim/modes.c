@@ -33,6 +33,7 @@ static const struct mode {
 	MODE(13, "SIM_PATIENCE", "yes", 25, 0),
 	MODE(14, "SIM_MISSED", "yes", 0, MODE_HICCUPS | MODE_ONE_WAY | MODE_PATIENCE),
 	MODE(15, "SIM_MISSED", "added", 0, MODE_HICCUPS | MODE_ONE_WAY | MODE_PATIENCE),
+	MODE(16, "SIM_PROXMOX", "yes", 0, 0),
 #undef MODE
 };
 

@@ -23,9 +23,10 @@ enum sim_mode {
 	MODE_PATIENCE = 4096,	/* Programs ask for patience (cpg/patience.c). */
 	MODE_MISSED = 8192,	/* Nodes miss changes of the file (cpg/everyday_missed.c). */
 	MODE_ADDED = 16384,	/* Nodes with unequal votes miss the addition of others. */
+	MODE_PROXMOX = 32768,	/* The daemons wait for pmxcfs (cpg/pmxcfs.c). */
 };
 
-#define MODE_COUNT	15u
+#define MODE_COUNT	16u
 #define MODES_MISSED	(MODE_MISSED | MODE_ADDED)
 #define MODES_ANY_RUN	(MODE_NAMES | MODE_LARGE | MODE_HEALTH)
 #define MODES_OWN_RUN	(MODE_LINKS_ONLY | MODE_LASTING | MODE_STORM)

@@ -19,6 +19,7 @@ sink_change(struct cpg_sink *sink, const struct cpg_change *change)
 
 	cpg_bypass_group_changed(engine, &change->group->name);
 	cpg_event_change(engine, change);
+	cpg_pmxcfs_look(engine, change->group);
 }
 
 [[noreturn]] void

@@ -161,6 +161,9 @@ void cpg_bypass_local_begin(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_bypass_local_end(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_bypass_group_changed(const struct cpg_engine *engine, const struct cpg_group_name *name);
 
+/* cpg_pmxcfs.c */
+void cpg_pmxcfs_look(const struct cpg_engine *engine, const struct cpg_group *group);
+
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */
 void cpg_pid_set(struct cpg_engine *engine, struct cpg_client *client, uint32_t own_pid);

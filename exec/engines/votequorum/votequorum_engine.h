@@ -118,8 +118,9 @@ struct vq {
 	bool reloading;			/* the keys of the configuration change */
 	bool waited;			/* this node has been in a ring with quorum */
 	bool remembers;			/* it stores the voters */
-	bool outdated;			/* it does not count because of its file, */
-	bool refused;			/* and the others still keep it out */
+	bool outdated;			/* it does not count, because of its file or pmxcfs */
+	bool refused;			/* the others still keep it out for its file */
+	bool has_pmxcfs, awaits_pmxcfs;
 	uint64_t stale_file;		/* this file is older than the voters; 0: none is */
 	struct vq_disk disk;
 
@@ -264,7 +265,7 @@ void vq_lease_part(struct vq *vq, const struct cs_configuration *transitional);
 /* Has this node quorum at this moment? */
 bool vq_is_sure(const struct vq *vq);
 
-/* votequorum_outdated.c: a node that was refused for its file */
+/* votequorum_outdated.c: a node that was refused for its file, or waits for pmxcfs */
 void vq_outdated_read(struct vq *vq);		/* sets `outdated` and `refused` */
 void vq_outdated_changed(struct vq *vq);	/* also acts on them */
 

@@ -2,12 +2,14 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * An outdated node does not count towards quorum.  The ring decides when that begins and ends
- * (exec/totem/membership/outdated.c), and the daemon shows it in two keys.
+ * (exec/totem/membership/outdated.c), and the daemon shows it in two keys.  A node that waits for
+ * pmxcfs (exec/services/engines_pmxcfs.c) is treated and announced in the same way.
  */
 #include <inttypes.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/pmxcfs.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 static uint64_t
@@ -19,6 +21,16 @@ version_get(const struct vq *vq, const char *key)
 	if (vq->store->get(vq->host, key, &value) == 0 && value.type == CS_VALUE_UINT64)
 		memcpy(&version, value.data, sizeof version);
 	return version;
+}
+
+static void
+pmxcfs_read(struct vq *vq)
+{
+	struct cs_value value;
+
+	vq->has_pmxcfs = vq->store->get(vq->host, PMXCFS_KEY_AWAITED, &value) == 0
+	    && value.type == CS_VALUE_UINT8;
+	vq->awaits_pmxcfs = vq->has_pmxcfs && *(const uint8_t *) value.data != 0;
 }
 
 void
@@ -36,6 +48,11 @@ vq_outdated_read(struct vq *vq)
 		    "has config_version %" PRIu64 " or has joined a node with that version. If "
 		    "those nodes are lost for good, 'corosync-quorumtool -e' gives quorum without "
 		    "their changes.", version);
+	pmxcfs_read(vq);
+	vq->outdated |= vq->awaits_pmxcfs;
+	if (!was_outdated && vq->awaits_pmxcfs)
+		vq->ops->log(vq->host, LOG_NOTICE, "The votes of this node do not count while it "
+		    "waits for pmxcfs.");
 	if (was_outdated && !vq->outdated)
 		vq->ops->log(vq->host, LOG_NOTICE, "The votes of this node count again.");
 }

@@ -158,6 +158,8 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 {
 	const enum vq_lack lack = vq->result.lack;
 
+	if (vq->awaits_pmxcfs)
+		return " This node waits until pmxcfs has connected here and on the other nodes.";
 	if (vq->outdated)
 		return " The configuration of this node is outdated.";
 	if (lack == VQ_LACK_NOTHING && !vq->device.votes && !vq_holds(&vq->ring, nullptr, false))
@@ -166,7 +168,9 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 		return " Too few members have answered lately, so they may have gone on without "
 		    "this node.";
 	if (lack == VQ_LACK_FREEDOM && vq_any_has(&vq->ring, VQ_INFO_OUTDATED))
-		return " A member does not count, because its configuration is outdated.";
+		return vq->has_pmxcfs ? " A member does not count, because it waits for pmxcfs or "
+		    "its configuration is outdated."
+		    : " A member does not count, because its configuration is outdated.";
 	if (lack == VQ_LACK_FREEDOM)
 		return " Quorum waits until absent nodes can no longer count on these members. "
 		    "That ends when they join, or after the silence that the ring tolerates.";

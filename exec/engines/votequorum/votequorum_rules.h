@@ -20,7 +20,7 @@
 #define VQ_INFO_REMEMBERS	256u	/* it has stored voters; if not, see R27 */
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_LOWERED		16384u	/* STATE: raised votes have fallen in that earlier ring */
-#define VQ_INFO_OUTDATED	32768u	/* it is bound because of its file, which no time ends */
+#define VQ_INFO_OUTDATED	32768u	/* it is bound because of its file or of pmxcfs */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 /* Every member sets these bits, because a 0.6.0 node changes its rules if one lacks any. */
 #define VQ_INFO_VERSION		(128u | 512u | 2048u | 4096u | 8192u)

@@ -12,6 +12,7 @@
 #include <syslog.h>
 
 #include <corosync/util/hash.h>
+#include "exec/base/pmxcfs.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define RELOAD_KEY	"config.reload_in_progress"	/* 1 before the keys change, 0 afterwards */
@@ -153,7 +154,7 @@ int
 vq_settings_begin(struct vq *vq)
 {
 	static const char *const prefixes[] = { "quorum.", NODE_PREFIX, RELOAD_KEY,
-	    CS_KEY_OUTDATED, CS_KEY_REFUSED, TIMES_PREFIX };
+	    CS_KEY_OUTDATED, CS_KEY_REFUSED, PMXCFS_KEY_AWAITED, TIMES_PREFIX };
 	uint64_t track_id;
 	int r = settings_read(vq);
 
@@ -249,7 +250,8 @@ vq_changed(void *instance, const struct cs_store_change *change)
 	struct vq *vq = instance;
 	const struct vq_number number = number_of(&change->new_value);
 
-	if (strcmp(change->key, CS_KEY_OUTDATED) == 0 || strcmp(change->key, CS_KEY_REFUSED) == 0) {
+	if (strcmp(change->key, CS_KEY_OUTDATED) == 0 || strcmp(change->key, CS_KEY_REFUSED) == 0
+	    || strcmp(change->key, PMXCFS_KEY_AWAITED) == 0) {
 		vq_outdated_changed(vq);
 	} else if (strncmp(change->key, TIMES_PREFIX, strlen(TIMES_PREFIX)) == 0) {
 		times_read(vq);

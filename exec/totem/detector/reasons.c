@@ -90,7 +90,8 @@ refusal_find(const struct totem *t, uint32_t slot)
 	const uint64_t rejoin_ns = outsider_rejoin_ns(t, slot, ignored);
 	const struct totem_reason outdated = outdated_reason(t, slot);
 
-	if (outdated.rule != TOTEM_RULE_NONE)
+	/* A node that chooses to stay alone has nothing against the others. */
+	if (outdated.rule != TOTEM_RULE_NONE || t->stays_alone)
 		return outdated;
 	/* The time of a probation runs only while the node hears our probes. */
 	if (rejoin_ns == NEVER)

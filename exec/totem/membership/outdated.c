@@ -218,6 +218,8 @@ outdated_keeps_apart(const struct totem *t, uint32_t slot)
 
 	if (totem_newer_version(t) != 0 || started_outdated)
 		return true;
+	if (t->stays_alone)
+		return true;
 	if (peer_is_member(t, slot))
 		return false;
 	if (would_displace(t, peer))
@@ -293,6 +295,30 @@ void
 totem_strict_start_set(struct totem *t)
 {
 	t->has_strict_start = true;
+}
+
+void
+totem_alone_set(struct totem *t, bool stays_alone)
+{
+	cs_assert(!stays_alone || t->state == TOTEM_IDLE);
+	if (t->stays_alone && t->state == TOTEM_OPERATIONAL)
+		t->timer[TIMER_BEACON] = t->now_ns;
+	t->stays_alone = stays_alone;
+}
+
+bool
+totem_hears_outsider(const struct totem *t, uint64_t now_ns)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const struct peer *peer = &t->peer[slot];
+		const bool is_older = peer->version != 0 && peer->version < t->peer[SELF].version;
+
+		if (is_older || nodebits_has(&t->ours->set, slot))
+			continue;
+		if (totem_hears(t, now_ns, peer->node_id))
+			return true;
+	}
+	return false;
 }
 
 /* --- probes and rings --- */
@@ -377,6 +403,7 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 void
 outdated_installed(struct totem *t)
 {
+	cs_assert(!t->stays_alone || t->ours->member_count == 1);
 	t->had_company |= t->ours->member_count > 1;
 	for (size_t i = 0; i < t->ours->member_count; i++) {
 		struct peer *member = &t->peer[t->ours->slot[i]];

@@ -129,6 +129,12 @@ struct refusals {			/* that a daemon has obeyed (outdated.c) */
 	uint64_t last_ns;		/* of any ring; 0: there was none */
 };
 
+struct pmxcfs_watch {			/* of one daemon (pmxcfs.c) */
+	bool is_joined, has_joined;
+	uint64_t since_ns;		/* of `is_joined`, or of the first ring */
+	uint32_t inquorate_count;	/* turns without quorum since then */
+};
+
 struct cpg_node {
 	struct sim *sim;
 	struct host *host;
@@ -152,6 +158,7 @@ struct cpg_node {
 	uint64_t formed_ns;		/* when it installed its ring */
 	uint32_t unmet[EXCUSE_COUNT];	/* the hosts that may have quorum beside it (excuse.c) */
 	struct refusals refusals;
+	struct pmxcfs_watch pmxcfs;
 	bool commands;			/* A program waits for a change of votes. */
 	uint64_t read_ns;		/* when the file is read; 0: it is not being read */
 	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
@@ -635,4 +642,16 @@ cpg_counted(struct sim *sim, enum cpg_count what)
 {
 	sim->result.app[what]++;
 }
+
+/* pmxcfs.c */
+#define PMXCFS_WAIT_NS	(10 * SEC_NS)
+
+struct pmxcfs {
+	uint64_t group;			/* its handle; 0: it is no member */
+	uint64_t next_ns;		/* when it joins or leaves */
+};
+
+void pmxcfs_turn(struct pmxcfs *pmxcfs, struct sim *sim);
+void pmxcfs_end(struct pmxcfs *pmxcfs);
+void pmxcfs_check(struct cpg_node *node);
 #endif

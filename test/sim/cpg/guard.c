@@ -27,6 +27,7 @@ struct guard {
 	cpg_handle_t group;
 	quorum_handle_t quorum;
 	struct device device;
+	struct pmxcfs pmxcfs;
 	uint64_t group_seq;		/* of the last ring callback; 0: none */
 	uint64_t quorum_seq;		/* of the last quorum callback; 0: none */
 	struct tag quorum_tag;		/* of the first quorum callback with that ring */
@@ -167,6 +168,7 @@ guard_connect(struct guard *guard)
 static void
 guard_disconnect(struct guard *guard)
 {
+	pmxcfs_end(&guard->pmxcfs);
 	(void) cpg_finalize(guard->group);
 	(void) votequorum_finalize(guard->device.votes);
 	(void) quorum_finalize(guard->quorum);
@@ -270,6 +272,7 @@ guard_life(struct client *client)
 				settings_change(&guard);
 				file_reload(&guard);
 				patience_want(&guard);
+				pmxcfs_turn(&guard.pmxcfs, client->sim);
 				link_wait(client, SLEEP_NS);
 			}
 		}

@@ -323,6 +323,9 @@ node_start(struct sim *sim, struct host *host)
 		record_note(sim, "%u runs the release", host->node_id);
 	node->config->client_backlog_bytes = cpg_of(sim)->backlog_bytes;
 	node->config->client_grace_ms = cpg_of(sim)->grace_ns / MS_NS;
+	node->config->on_proxmox = (sim->modes & MODE_PROXMOX) != 0
+	    && !mixed_is_released(host->totem);
+	node->pmxcfs = (struct pmxcfs_watch) {};
 	node->tag = (struct tag) {};
 	node->member_count = node->barrier_count = 0;
 	node->was_active = node->has_met = false;
@@ -392,6 +395,7 @@ node_turn(struct sim *sim, struct host *host)
 	fence_check(node);
 	node_timer(sim, node);
 	quorum_check(node);
+	pmxcfs_check(node);
 	spare_check(node);
 	watch_settle(node);
 	return input;

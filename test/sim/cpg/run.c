@@ -355,6 +355,8 @@ run_converge(struct sim *sim)
 	uint64_t healed_ns;
 	bool is_settled;
 
+	if ((sim->modes & MODE_PROXMOX) != 0)
+		sim_run_for(sim, PMXCFS_WAIT_NS);
 	quarantine_wait(sim);
 	healed_ns = sim->now_ns;
 	sim_run_for(sim, sim->forever ? longest_ns : 2 * SEC_NS);
