@@ -336,8 +336,8 @@ class Steps(unittest.TestCase):
         self.assertIn("All nodes run", world.switch(THEIRS))
 
     def test_times_of_sbd(self):
-        for watchdog_s, wait_ms, side in ((15, 20000, THEIRS), (4, 9000, THEIRS), (5, 10000, THEIRS),
-                                          (5, 16000, OURS)):
+        for watchdog_s, wait_ms, side in ((15, 20000, THEIRS), (4, 9000, THEIRS),
+                                          (5, 10000, THEIRS), (5, 16000, OURS)):
             world = World(THEIRS)
             world.fencing = {"runs": True, "watchdog_s": watchdog_s, "wait_ms": wait_ms}
             world.switch(OURS)

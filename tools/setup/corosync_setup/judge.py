@@ -244,8 +244,8 @@ def _limit_lines(picture: Picture, fence_s: int) -> list[str]:
 def _wait_lines(picture: Picture, watchdog_s: int) -> tuple[list[str], list[str]]:
     """Returns the commands for the limit and the wait.  A negative wait is twice the watchdog.
 
-    The wait may begin just when its target is cut off, which then keeps quorum for the silence.  And a
-    daemon that resumes from a pause lets sbd feed the watchdog once more, just before its end.
+    The wait may begin just when its target is cut off, which then keeps quorum for the silence.
+    And a daemon that resumes from a pause lets sbd feed the watchdog once more before it ends.
     """
     wait_s = picture.wait_ms / 1000 if picture.wait_ms >= 0 else 2 * watchdog_s
     silence_s = math.ceil(max(picture.rules.silence_ms, picture.patience_ms) / 1000)
