@@ -127,12 +127,16 @@ def _back_obstacles() -> list[str]:
     return reasons
 
 
+def _has_provider() -> bool:
+    return "quorum.provider (" in command("corosync-cmapctl", "quorum.").stdout
+
+
 def _view(agent: Agent) -> dict[str, Any]:
-    """Without a quorum provider, the tool of Corosync 3 lists no members."""
+    """Without a quorum provider, each member has quorum, but the tool of Corosync 3 fails."""
     text = command("corosync-quorumtool", "-s", "-i").stdout
     members = [*map(int, re.findall(r"^ *([1-9]\d*) ", text, re.M))]
-    if "Not configured" in text:
-        members = agent.joined()
+    if not members and (joined := agent.joined()) and not _has_provider():
+        return {"quorate": True, "votes": 0, "members": sorted(joined)}
     return {"quorate": bool(re.search(r"^Quorate: +Yes", text, re.M)),
             "votes": sum(map(int, re.findall(r"^Total votes: +(\d+)", text, re.M))),
             "members": sorted(members)}
