@@ -480,6 +480,17 @@ class OverTheDistribution(Refusals):
         for text in GOOD, CLEAR, SILENT.replace("version: 2", "secauth:on"):
             self.assertEqual(self.steps_with(text), set())
 
+    def test_restarts_are_blocked_while_dpkg_runs(self) -> None:
+        self.program("bin/dpkg-query", "echo installed 3.1.7-1")
+        self.program("bin/systemd-run", f'shift 4; echo "$1" > {self.root}/later')
+        self.steps_with(SILENT)
+        self.assertFalse([*self.root.glob("run/systemd/system/*")])
+        self.assertTrue(self.refusal("upgrade", DPKG_MAINTSCRIPT_PACKAGE="libcpg4"))
+        [drop_in] = self.root.glob("run/systemd/system/corosync.service.d/*")
+        self.assertIn("RefuseManualStart=yes", drop_in.read_text())
+        self.assertRegex((self.root / "later").read_text(),
+                         rf"--pid={os.getpid()} .*\s+rm -f {drop_in}")
+
     def test_provider(self) -> None:
         self.assertEqual(self.steps_with(CLEAR.replace("provider", "#")), {"provider"})
 
