@@ -11,6 +11,7 @@
 #			through corosync_client_heirs other libraries keep their handles in libsam.
 #	connects CALL	a call that must report that there is no daemon
 #	holds TEST	a constant of the header, or a size or an offset on machines with 64 bits
+#	adds TEST	the same for one that the distribution's header lacks
 set -u -o pipefail
 export LC_ALL=C COROSYNC_INSTANCE=none-$$
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
@@ -36,11 +37,11 @@ exports_match()		# NAME FILE
 	    sort)
 }
 
-header_holds()		# NAME INCLUDE-DIRECTORY
+header_holds()		# NAME INCLUDE-DIRECTORY [FIELD]
 {
 	{
 		printf '#include <%s.h>\n' stddef sys/uio "corosync/$1"
-		field "$1" holds |
+		field "$1" "${3-holds}" |
 			sed '/(/s/^/sizeof(long) != 8 || /; s/.*/_Static_assert(&, "&");/'
 	} > "$work/holds.c"
 	"${cc[@]}" -I"$2" -fsyntax-only "$work/holds.c"
@@ -73,6 +74,7 @@ for name in cfg cmap confdb cpg quorum sam votequorum; do
 	ok "its file is $file" test "$(basename "$(readlink -e "$ours/$soname")")" = "$file"
 	[ $name = confdb ] ||
 		ok "our $name.h has the layouts and constants" header_holds $name "$top/include"
+		check "and those that it adds" header_holds $name "$top/include" adds
 done
 ok "a program with our sam.h is restarted" sam_works "$top/include" "$ours"
 ok "the daemon links libqb, but not the TLS library of NSS" \

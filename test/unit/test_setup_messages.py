@@ -131,7 +131,8 @@ class Consequences(unittest.TestCase):
             self.assertRegex(self.said(size, before, changes), rf"\A.*{expected}.*\Z")
 
     def test_a_cluster_without_a_provider_has_no_quorum_to_lose(self):
-        self.assertIn("each partition stays", self.said(3, {}, {"quorum.provider": None}))
+        self.assertIn("each partition stays", self.said(3, {}, {"quorum.provider": "none"}))
+        self.assertEqual(self.said(3, {}, {"quorum.provider": None}), "")
 
     def test_other_changes_have_none(self):
         self.assertEqual(self.said(2, {"quorum.two_node": "1"}, {"logging.debug": "on"}), "")
