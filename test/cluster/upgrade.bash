@@ -183,7 +183,7 @@ provider_line_fit()	# I VERSION
 	lacks_none[$1]=${2/new}
 	[ -f "$file" ] || return 0
 	sed -i "/^$no_provider\$/d" "$file"
-	grep -q provider: "$file" || conf_extra= fallback_provider_print "$1" >> "$file"
+	grep -q provider: "$file" || conf_extra='' fallback_provider_print "$1" >> "$file"
 }
 
 # node_start I VERSION_OF_DAEMON VERSION_OF_CLIENTS: starts a daemon and a cpgload.  Each version of
