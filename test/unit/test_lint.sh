@@ -114,16 +114,23 @@ finds mypy python/corosync/new.py no-untyped-def << 'END'
 def f(x): return x
 END
 
+commit() { git add . && git -c user.name=test -c user.email=test@localhost commit -q -m "$1"; }
+
 if case_needs git "changed files" && case_needs clang-tidy-22 "changed files"; then
 	echo 'int main() { int a[2] = {}; return a[2]; }' > test/old.c
 	echo '/* empty */' > test/old.h
-	git init -q . 2> /dev/null && git add . && LINT_SINCE=$(git write-tree) || exit 99
+	git init -q . 2> /dev/null && commit "first" && LINT_SINCE=$(git rev-parse HEAD) || exit 99
 	export LINT_SINCE
 	lints "an unchanged file is left out" clang-tidy-22 0 '^ok 1 - clang-tidy-22$'
+	echo >> test/old.c
+	commit "treewide: reformat"
+	lints "so is one with a mechanical change" clang-tidy-22 0 '^ok 1 - clang-tidy-22$'
 	cp test/old.c test/new.c
 	lints "a new one is read" clang-tidy-22 1 'new.c:1'
 	echo >> test/old.c
 	lints "so is a changed one" clang-tidy-22 1 'old.c:1'
+	commit "test: change"
+	lints "also after its commit" clang-tidy-22 1 'old.c:1'
 	cp test/new.c test/old.h
 	lints "so is a header that no changed file includes" clang-tidy-22 1 'old.h:1'
 	unset LINT_SINCE
