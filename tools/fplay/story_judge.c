@@ -96,6 +96,15 @@ can_follow(const struct story *story, const struct fact *stall, const struct inc
 	return false;
 }
 
+/* A daemon tells the others of its stop or crash before it records that end. */
+static int64_t
+end_delay_ns(const struct change *c, unsigned int node)
+{
+	if (nodes_has(&c->left, node))
+		return STARTS_NS;
+	return nodes_has(&c->closed, node) ? SLACK_NS : 0;
+}
+
 /* The end of that daemon: by its own record, or else by what it or its machine told the others. */
 static struct incident *
 end_find(struct story *story, const struct fact *stall, unsigned int node)
@@ -108,7 +117,7 @@ end_find(struct story *story, const struct fact *stall, unsigned int node)
 		    && can_follow(story, stall, each)
 		    && (each->life == nullptr || each->life->from <= stall->from)
 		    && (each->cause != CAUSE_SILENCE || each->from < stall->to - SLACK_NS)
-		    && each->from <= stall->to + (nodes_has(&c->left, node) ? STARTS_NS : 0))
+		    && each->from <= stall->to + end_delay_ns(c, node))
 			return each;
 	if (story_life(story, node, stall->from, stall->to) != nullptr
 	    || !(nodes_has(&c->left, node)
