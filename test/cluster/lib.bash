@@ -392,7 +392,8 @@ fallback_provider_print()	# I
 	if [ "$flavour" != ours ]; then
 		[ -z "$conf_defaults" ] || printf 'quorum {\n\tprovider: corosync_votequorum\n}\n'
 	elif [ -z "$conf_defaults${lacks_none[$1]-}" ]; then
-		echo "$no_provider"
+		# Version 0.6.0 takes this line for an unknown provider, and turns the bypass off.
+		[[ $("${corosync:-true}" -v) == *+0.6.* ]] || echo "$no_provider"
 	fi
 }
 
