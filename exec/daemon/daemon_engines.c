@@ -6,7 +6,6 @@
  * that connect to the others learn that they must try again.
  */
 #include <errno.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,7 +16,6 @@
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
-#include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
 #include "exec/daemon/notify.h"
@@ -68,10 +66,7 @@ on_fail(void *host, const char *engine, const char *why)
 	char text[256];
 	int len;
 
-	last_words_now();
-	ipc_hangup_all();
-	(void) signal(SIGALRM, SIG_DFL);
-	(void) alarm(FAIL_SECONDS);
+	process_end_begin(FAIL_SECONDS);
 	len = snprintf(text, sizeof text, "corosync: engine %s: %s; this node ends with status "
 	    "%d\n", engine, why, (int) PROCESS_EXIT_FATAL);
 	/* First, as it needs no memory; then what waits to be written, if a disk lets us. */

@@ -246,17 +246,15 @@ crash_late(int signal_number)
 	_exit(128 + signal_number);
 }
 
-/* Tells the other nodes and the clients that this process dies.  They then continue without it, so
- * it must really end, even if a disk or a reader of the log blocks it.  The alarm does not
- * interrupt the writing of a core file.  The first process of a container ignores a signal that has
- * no handler. */
-static void
-end_begin(void)
+/* The alarm does not interrupt the writing of a core file.  The first process of a container
+ * ignores a signal that has no handler. */
+void
+process_end_begin(unsigned int seconds)
 {
 	last_words_now();
 	ipc_hangup_all();
 	(void) signal(SIGALRM, getpid() == 1 ? crash_late : SIG_DFL);
-	(void) alarm(CRASH_SECONDS);
+	(void) alarm(seconds);
 }
 
 /* Restores the default action first, so that the same fault in this function ends the process. */
@@ -280,7 +278,7 @@ crash_handler(int signal_number, siginfo_t *info, void *context)
 		return;
 	}
 	(void) signal(signal_number, SIG_DFL);
-	end_begin();
+	process_end_begin(CRASH_SECONDS);
 	bitten = ordered && is_main && notify_watchdog_bites();
 	recorder_crash(signal_number, info, context);
 	if (bitten)
@@ -305,7 +303,7 @@ assert_handler(const char *expression, const char *file, int line)
 	int len = snprintf(text, sizeof text, "corosync: assertion failed at %s:%d: %s\n", file,
 	    line, expression);
 
-	end_begin();
+	process_end_begin(CRASH_SECONDS);
 	if (len > 0)
 		log_crash(text, (size_t) len < sizeof text ? (size_t) len : sizeof text - 1);
 	abort();

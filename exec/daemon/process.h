@@ -46,4 +46,7 @@ int process_signals_open(void);
 int process_signals_next(int fd);
 /* A line to the log on SIGSEGV and the like, and on a failed assertion. */
 void process_crash_handlers(void);
+/* Tells the other nodes and the clients that this process dies.  They then continue without it, so
+ * it ends after that time, even if a disk or a reader of the log blocks it. */
+void process_end_begin(unsigned int seconds);
 #endif
