@@ -201,7 +201,11 @@ machine_configure()	# I
 		echo "	cluster_name: machines"
 		echo "	transport: knet"
 		printf '%s' "${totem_extra-}"
-		conf_defaults= fallback_encryption_print
+		if [ -n "${CONF_DEFAULTS-}" ]; then
+			printf '\t%s\n' "secauth: on" "key: $(base64 -w 0 "$work/default.key")"
+		else
+			conf_defaults= fallback_encryption_print
+		fi
 		echo "}"
 		echo "nodelist {"
 		for i in ${members:-$(seq "$node_count")}; do
