@@ -384,23 +384,22 @@ file_read(const char *path, char **ret_text, size_t *ret_len)
 	return 0;
 }
 
-/* Editors and package managers leave old files under such names.  They are read as in the 3.x
- * generation, so users who were removed from the new file may still connect. */
-static void
-old_file_warn(const char *path, struct config_reports *reports)
+/* Editors and package managers leave old files under such names.  They would admit the users who
+ * were removed from the new file. */
+static bool
+is_old_copy(const char *name)
 {
 	static const char *const ends[] = { "~", ".bak", ".old", ".orig", ".rpmsave", ".rpmorig",
 		".rpmnew", ".dpkg-old", ".dpkg-dist", ".dpkg-new" };
-	size_t len = strlen(path);
+	const size_t len = strlen(name);
 
 	for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
-		size_t end_len = strlen(ends[i]);
+		const size_t end_len = strlen(ends[i]);
 
-		if (len > end_len && strcmp(path + len - end_len, ends[i]) == 0)
-			config_report(reports, CONFIG_WARNING, path, 0, "this looks like an old "
-			    "copy, but the users and groups in it may connect; remove the file if "
-			    "they should not");
+		if (len >= end_len && strcmp(name + len - end_len, ends[i]) == 0)
+			return true;
 	}
+	return false;
 }
 
 /* uidgid.d: the files beside the configuration that hold uidgid{} sections. */
@@ -428,13 +427,17 @@ uidgid_load(struct config *config, const char *file, struct config_reports *repo
 		(void) snprintf(path, sizeof path, "%s/%s", dir_path, entry->d_name);
 		if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 			continue;	/* a pipe would wait for its writer */
+		if (is_old_copy(entry->d_name)) {
+			config_report(reports, CONFIG_NOTE, path, 0, "the file is ignored, because "
+			    "its name is that of an old copy");
+			continue;
+		}
 		r = file_read(path, &text, &len);
 		if (r < 0) {
 			config_report(reports, CONFIG_WARNING, path, 0, "the file is ignored: %s",
 			    strerror(-r));
 			continue;
 		}
-		old_file_warn(path, reports);
 		(void) config_read_text(config, path, text, len, reports);
 		free(text);
 	}

@@ -628,17 +628,17 @@ START_TEST(files_and_uidgid)
 	ck_assert_uint_eq(config.users.id[0], 12);
 	ck_assert_uint_eq(config.users.id[1], 0);
 	ck_assert_uint_eq(config.groups.count, 1);
-	/* Nothing waits for a pipe. */
-	(void) snprintf(command, sizeof command, "mkfifo %s/uidgid.d/pipe", dir);
+	/* Nothing waits for a pipe, and an old copy is not read. */
+	(void) snprintf(command, sizeof command, "cd %s/uidgid.d && mkfifo p && echo } > y~", dir);
 	ck_assert_int_eq(system(command), 0);
-	(void) snprintf(path, sizeof path, "%s/uidgid.d/y~", dir);
+	(void) snprintf(path, sizeof path, "%s/uidgid.d/y", dir);
 	file_write(path, "totem {\ntoken: 99\ninterface {\nttl: 1\n}\n}\nuidgid {\nuid: 13\n}\n");
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);
 	ck_assert_int_eq(file_load(path), 0);
 	ck_assert_uint_eq(config.users.count, 3);
 	ck_assert_uint_eq(config.token_ms, 99);
-	expect(CONFIG_WARNING, "uidgid.d/y~:1: section totem belongs into corosync.conf");
-	expect(CONFIG_WARNING, "uidgid.d/y~: this looks like an old copy");
+	expect(CONFIG_WARNING, "uidgid.d/y:1: section totem belongs into corosync.conf");
+	expect(CONFIG_NOTE, "uidgid.d/y~: the file is ignored");
 	(void) snprintf(path, sizeof path, "%s/uidgid.d/x", dir);
 	file_write(path, "uidgid {\nuid: no-such-user-here\n}\n");
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);

@@ -11,6 +11,8 @@ DEFAULTS=all each combination.  upgrade.bash builds the old daemon.
 import itertools
 import os
 import random
+import re
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -23,7 +25,7 @@ from unittest.mock import patch
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, Places  # noqa: E402
-from corosync_setup.agent import clients, old_defaults, upgrade  # noqa: E402
+from corosync_setup.agent import clients, old_defaults, uidgid, upgrade  # noqa: E402
 from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.agent.files import text_read, text_write  # noqa: E402
 from corosync_setup.settings import Settings  # noqa: E402
@@ -184,13 +186,31 @@ class Clients(unittest.TestCase):
                 self.assertEqual(len(clients.quitting()),
                                  action == "quit" and "quorum" in flags and state != "failed")
 
-    def test_group_zero_counts_only_without_another_right(self) -> None:
-        admitting = "config.uid.5", "uid.5", "config.gid.0", "gid.0"
-        for uid, gid, rule in itertools.product((0, 5, 9), (0, 50), (*admitting, "uid.55")):
-            with self.daemon({"stats.ipcs.service2.7.0x1.queued": "0", f"uidgid.{rule}": "1"},
+    def test_only_the_new_files_and_the_keys_of_programs_admit_a_client(self) -> None:
+        for uid, gid, listed, origin in itertools.product(
+                (0, 5, 9), (0, 50), ("uid.5", "uid.55", "gid.0", "gid.50"),
+                ("program", "new files", "old files")):
+            written = f"uidgid.config.{listed}"
+            key = f"uidgid.{listed}" if origin == "program" else written
+            with self.daemon({"stats.ipcs.service2.7.0x1.queued": "0", key: "1"},
                              f"Uid:\t1\t{uid}\t1\t1\nGid:\t1\t{gid}\t1\t1\n"):
-                self.assertEqual(len(clients.of_group_zero()),
-                                 (uid, gid) == (5, 0) and rule not in admitting)
+                found = clients.locked_out([written] * (origin == "new files"))
+            is_listed = origin != "old files" and listed in (f"uid.{uid}", f"gid.{gid}")
+            self.assertEqual(len(found), uid == 5 and not is_listed)
+
+    def test_the_daemon_and_the_tool_ignore_the_same_old_copies(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            file, folder = Path(directory, "corosync.conf"), Path(directory, "uidgid.d")
+            file.write_text(uidgid.TRIAL_FILE)
+            folder.mkdir()
+            for uid, end in enumerate(("", ".conf", ".old.conf", *uidgid.OLD_COPIES), 100):
+                (folder / f"site{end}").write_text(f"uidgid {{\nuid: {uid}\n}}\n")
+            printed = subprocess.check_output(["./corosync", "--print", "-c", file], text=True,
+                                              stderr=subprocess.DEVNULL)
+            found = old_defaults.admitted("./corosync", uidgid.TRIAL_FILE, Path(directory))
+        expected = {f"uidgid.config.uid.{uid}" for uid in (100, 101, 102)}
+        self.assertEqual({*re.findall(r"^uidgid\S+", printed, re.M)}, expected)
+        self.assertEqual({*found}, expected)
 
 
 unittest.main()

@@ -60,7 +60,7 @@ class Node:
         self.world, self.id, self.name = world, number, f"n{number}"
         self.text, self.keys = "quorum {\nprovider: corosync_votequorum\n}\n", KEYS
         self.key = "aa" if side == OURS else None
-        self.remarks, self.feeds, self.quitting, self.of_group_zero = "", False, [], []
+        self.remarks, self.feeds, self.quitting, self.locked_out = "", False, [], []
         self.running = self.installed = side
         self.is_up = self.manages = self.has_score = True
         self.is_stored = self.is_diverted = False
@@ -111,8 +111,8 @@ class Node:
     def clients_quitting_do(self):
         return self.quitting
 
-    def clients_of_group_zero_do(self, written):
-        return self.of_group_zero
+    def clients_locked_out_do(self, admitted):
+        return self.locked_out
 
     def unmanaged_do(self, units):
         return self.unmanaged()
@@ -444,10 +444,10 @@ class Steps(unittest.TestCase):
 
     def test_programs_that_would_end_or_be_locked_out(self):
         world = World(THEIRS)
-        world.nodes[1].of_group_zero = ["'shop'"]
-        self.refusal_check(world, OURS, "n2: 'shop' is admitted only", Check.GROUP_ZERO)
+        world.nodes[1].locked_out = ["'shop'"]
+        self.refusal_check(world, OURS, "n2: 'shop' could not connect", Check.LOCKED_OUT)
         world = World(OURS)
-        world.nodes[1].quitting = world.nodes[1].of_group_zero = ["'shop'"]
+        world.nodes[1].quitting = world.nodes[1].locked_out = ["'shop'"]
         self.refusal_check(world, THEIRS, "'shop' on n2 has SAM's", Check.QUITTING_PROGRAM)
 
 

@@ -20,11 +20,12 @@ def watchdog_check(options: Options, devices: Mapping[Host, str]) -> None:
                           "delete the line on all nodes.")
 
 
-def group_zero_check(options: Options, clients: Mapping[Host, list[str]], remedy: str) -> None:
+def locked_out_check(options: Options, clients: Mapping[Host, list[str]], remedy: str) -> None:
     """The remedy says how a new file in uidgid.d comes to all nodes."""
-    found = [f"{host.name}: {client} is admitted only for its group 0, and could not connect to "
-             "the new daemon." for host in clients for client in clients[host]]
-    with options.checking(Check.GROUP_ZERO):
+    found = [f"{host.name}: {client} could not connect to the new daemon, which admits neither "
+             "group 0 nor the users in old copies in uidgid.d."
+             for host in clients for client in clients[host]]
+    with options.checking(Check.LOCKED_OUT):
         if found:
             raise Failure("\n".join([*found, "Write a file into uidgid.d that lists each such user "
                                      f"as 'uid' in a section uidgid. {remedy}"]))

@@ -3,6 +3,7 @@
 """Finds the programs that would not survive a restart of the daemon."""
 import re
 from pathlib import Path
+from typing import Iterable
 
 from ..common.programs import command
 from .core import Agent, Requests, daemon_uid
@@ -26,28 +27,26 @@ def quitting() -> list[str]:
     return found
 
 
-def _is_listed(rules: dict[str, str], uid: str) -> bool:
-    return any(rules.get(f"uidgid.{origin}{rule}", "0") != "0"
-               for origin in ("", "config.") for rule in (f"uid.{uid}", "gid.0"))
+def locked_out(admitted: Iterable[str]) -> list[str]:
+    """Returns the clients that a new daemon would refuse, if its files give it these keys.
 
-
-def of_group_zero(written: dict[str, str] | None = None) -> list[str]:
-    """Returns the clients that Corosync 3 or version 0.6.0 has admitted only for their group 0.
-
-    The written keys of uidgid count in addition to those of the running daemon.
+    Corosync 3 and version 0.6.0 also admit group 0, and the users in old copies in uidgid.d.
+    Pacemaker and other programs that have set a key themselves set it again.
     """
     connections = "\n".join(_keys("-m", "stats", "stats.ipcs."))
     pids = {*map(int, re.findall(r"^stats\.ipcs\.service\d+\.(\d+)\.", connections, re.M))}
-    rules = {**_keys("uidgid."), **(written or {})}
-    owners, found = ("0", str(daemon_uid())), []
+    rules = {"uidgid.uid.0", f"uidgid.uid.{daemon_uid()}",
+             *(key.replace(".config.", ".") for key in admitted),
+             *(key for key, value in _keys("uidgid.").items() if value != "0")}
+    found = []
     for pid in sorted(pids):
-        ids = re.search(r"^Uid:\s+\d+\s+(\d+).*\nGid:\s+\d+\s+0\s",
+        ids = re.search(r"^Uid:\s+\d+\s+(\d+).*\nGid:\s+\d+\s+(\d+)",
                         read(Path(f"/proc/{pid}/status")), re.M)
-        if ids and ids[1] not in owners and not _is_listed(rules, ids[1]):
+        if ids and rules.isdisjoint((f"uidgid.uid.{ids[1]}", f"uidgid.gid.{ids[2]}")):
             name = read(Path(f"/proc/{pid}/comm")).strip()
             found.append(f"{name!r} (process {pid} of user {ids[1]})")
     return found
 
 
 def requests(agent: Agent) -> Requests:
-    return {"clients_quitting": quitting, "clients_of_group_zero": of_group_zero}
+    return {"clients_quitting": quitting, "clients_locked_out": locked_out}

@@ -15,6 +15,7 @@ from ..common.edit import Text
 from ..common.programs import command
 from ..common.questions import PID
 from ..common.remarks import USUAL_NOTE
+from . import uidgid
 from .core import trial
 from .obstacles import read
 
@@ -23,8 +24,11 @@ CLEAR = {"totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
 OWN_ENGINES = {"cfg", "cmap", "cpg", "quorum", "sam", "testquorum", "votequorum"}
 
 
-def _keys(program: str, text: str) -> dict[str, str]:
+def _keys(program: str, text: str, directory: Path | None = None) -> dict[str, str]:
+    """With the directory of corosync.conf, its uidgid.d counts as for the new daemon."""
     with trial(text) as (file, run):
+        if directory:
+            uidgid.copy(directory, file.parent)
         done = run(program, "--print", "-c", str(file))
     if done.returncode != 0:
         raise Failure("The old daemon does not accept the configuration:\n"
@@ -85,6 +89,11 @@ def look(program: str, text: str, offered: Collection[str]) -> dict[str, Any]:
     return {"changes": changes,
             "text": _written(program, text, keys, changes) if changes else text,
             "watchdog": device if device.startswith("/") else None}
+
+
+def admitted(program: str, text: str, directory: Path) -> list[str]:
+    """Returns the keys of the users and groups that the files will admit to the new daemon."""
+    return [key for key in _keys(program, text, directory) if key.startswith("uidgid.")]
 
 
 def key_check(program: str, text: str, directory: Path) -> None:

@@ -12,19 +12,27 @@ from .core import Agent, Requests
 from .files import file_write
 
 TRIAL_FILE = "totem {\nversion: 2\n}\nnodelist {\nnode {\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}\n"
+OLD_COPIES = ("~", ".bak", ".old", ".orig", ".rpmsave", ".rpmorig", ".rpmnew", ".dpkg-old",
+              ".dpkg-dist", ".dpkg-new")
 Files = dict[str, tuple[str, int]]      # the hexadecimal data and the mode, by the name
 
 
 def _read(directory: Path) -> Files:
     """Returns the files that the daemon reads."""
     return {path.name: (path.read_bytes().hex(), stat.S_IMODE(path.stat().st_mode))
-            for path in sorted(directory.glob("[!.]*")) if path.is_file()}
+            for path in sorted(directory.glob("[!.]*"))
+            if path.is_file() and not path.name.endswith(OLD_COPIES)}
 
 
 def _write(directory: Path, files: Files) -> None:
     directory.mkdir(0o755, exist_ok=True)
     for name, (data, mode) in files.items():
         file_write(directory / name, bytes.fromhex(data), mode)
+
+
+def copy(source: Path, target: Path) -> None:
+    """Copies the files that the daemon reads, from beside one corosync.conf to another."""
+    _write(target / UIDGID, _read(source / UIDGID))
 
 
 def _delete(directory: Path, names: list[str]) -> None:

@@ -74,7 +74,7 @@ class Upgrader:
         old_defaults.key_check(program, text, self.agent.directory)
         if found["changes"]:
             self.texts = text, found["text"]
-        return found
+        return {**found, "admitted": old_defaults.admitted(program, text, self.agent.directory)}
 
     @contextmanager
     def _defaults_written(self) -> Iterator[None]:

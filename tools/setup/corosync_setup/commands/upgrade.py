@@ -68,8 +68,9 @@ class OldDefaults:
             raise Refusal(Check.UPGRADE_OBSTACLE, "\n".join([*obstacles, "Nothing was changed."]))
         new_defaults.watchdog_check(options, {
             host: found["watchdog"] for host, found in self.found.items() if found["watchdog"]})
-        new_defaults.group_zero_check(
-            options, {host: host.call("clients_of_group_zero") for host in self.found},
+        new_defaults.locked_out_check(
+            options, {host: host.call("clients_locked_out", found["admitted"])
+                      for host, found in self.found.items()},
             "Then run: " + options.line("sync", "--from", "NODE"))
         run.advice += [*self._file_advice(), *self._bypass_advice()]
 

@@ -99,8 +99,8 @@ class Check(Enum):
         "Diskless sbd would start on a node whose Pacemaker is stopped.")
     QUITTING_PROGRAM = OVERRIDABLE, {"restart", "switch", "upgrade"}, (
         "A program with SAM's policy QUORUM_QUIT would end.")
-    GROUP_ZERO = OVERRIDABLE, {"switch", "upgrade"}, (
-        "A client that was admitted only for its group 0 could not connect again.")
+    LOCKED_OUT = OVERRIDABLE, {"switch", "upgrade"}, (
+        "A connected client is not listed in uidgid, and could not connect again.")
     WATCHDOG_DEVICE = OVERRIDABLE, {"switch", "upgrade"}, (
         "Only one of the two daemons would feed resources.watchdog_device.")
     CHANGED_PROVIDER = OVERRIDABLE, {"switch"}, "Only one of the two daemons would use votequorum."

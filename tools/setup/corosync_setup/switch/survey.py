@@ -229,9 +229,9 @@ class Survey:
                          for program in host.call("clients_quitting")]:
                 raise Failure("\n".join(found))
         if self.goal == OURS:
-            new_defaults.group_zero_check(self.options, {
-                host: host.call("clients_of_group_zero", {
-                    key: value for key, value in file.all.items() if key.startswith("uidgid.")})
+            new_defaults.locked_out_check(self.options, {
+                host: host.call("clients_locked_out",
+                                [key for key in file.all if key.startswith("uidgid.")])
                 for host, file in self.files.items()}, "Copy it to all nodes.")
 
     def _dangers_check(self) -> None:
