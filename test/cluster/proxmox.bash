@@ -10,7 +10,7 @@ pmxcfs_imitate()	# I DAEMON_PID
 {
 	local log=$work/n$1/pmxcfs.log
 	while kill -0 "$2"; do
-		client_exec "$1" "$cpgload" --group pve_dcdb_v1 --nul --listen > "$log" &
+		client_exec "$1" "$cpgload" --group pve_dcdb_v1 --nul --listen --events > "$log" &
 		echo $! > "$work/n$1/pmxcfs.pid"
 		wait $!
 		! grep -q ready "$log" || return 0

@@ -33,7 +33,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_config_links test/unit/test_checksum test/unit/test_thread \
 	test/unit/test_config_tolerated \
 	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
-	test/unit/test_cpg_bypass test/unit/test_cpg_message \
+	test/unit/test_cpg_bypass test/unit/test_cpg_message test/unit/test_cpg_pmxcfs \
 	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
 	test/unit/test_address_times \
 	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
@@ -156,6 +156,7 @@ test_unit_test_cpg_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_bypass_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_message_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_pid_LDADD = libcpgengine.la $(CHECK_LIBS)
+test_unit_test_cpg_pmxcfs_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_reload_LDADD = libcfgparts.la libmockhost.la $(core_test_libs)
 test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c exec/vqsim/cluster.c \
 	exec/vqsim/cluster.h exec/vqsim/keys.c exec/vqsim/witness.c test/unit/votequorum_world.c \

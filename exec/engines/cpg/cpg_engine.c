@@ -19,7 +19,6 @@ sink_change(struct cpg_sink *sink, const struct cpg_change *change)
 
 	cpg_bypass_group_changed(engine, &change->group->name);
 	cpg_event_change(engine, change);
-	cpg_pmxcfs_look(engine, change->group);
 }
 
 [[noreturn]] void
@@ -75,6 +74,7 @@ cpg_exit(void *instance)
 		free(client);
 	}
 	engine->state = cpg_state_free(engine->state);
+	free(engine->deferral.left);
 	free(engine);
 }
 
@@ -347,6 +347,18 @@ cpg_room(void *instance)
 }
 
 static void
+cpg_expire(void *instance)
+{
+	cpg_pmxcfs_look(instance);
+}
+
+static void
+cpg_quorum(void *instance, const struct cs_quorum *)
+{
+	cpg_pmxcfs_look(instance);
+}
+
+static void
 cpg_dump(void *instance)
 {
 	struct cpg_engine *engine = instance;
@@ -397,5 +409,7 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.sync_abort = cpg_sync_abort,
 	.dump = cpg_dump,
 	.room = cpg_room,
+	.expire = cpg_expire,
 	.changed = cpg_bypass_changed,
+	.quorum = cpg_quorum,
 };

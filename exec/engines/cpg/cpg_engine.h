@@ -109,6 +109,14 @@ struct cpg_counters {
 	uint64_t large_void;
 };
 
+/* A change of the group of pmxcfs that its local member has not been told of (cpg_pmxcfs.c). */
+struct cpg_deferral {
+	struct cpg_group *group;	/* NULL: there is none */
+	struct cpg_member *left;
+	size_t left_count;
+	uint64_t end_ns;		/* 0: no ring has been active since the change */
+};
+
 struct cpg_engine {
 	struct cpg_sink sink;		/* must be first: sink_change() casts it to the engine */
 	struct cs_host *host;
@@ -123,6 +131,7 @@ struct cpg_engine {
 	size_t joinlist_index;		/* own processes that this round has already sent */
 	struct cpg_lane lanes[CPG_LANES];
 	bool lanes_wait;		/* something may wait in them */
+	struct cpg_deferral deferral;
 	struct cpg_counters counters;
 };
 
@@ -162,7 +171,11 @@ void cpg_bypass_local_end(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_bypass_group_changed(const struct cpg_engine *engine, const struct cpg_group_name *name);
 
 /* cpg_pmxcfs.c */
-void cpg_pmxcfs_look(const struct cpg_engine *engine, const struct cpg_group *group);
+bool cpg_pmxcfs_owns(const struct cpg_engine *engine, const struct cpg_group *group);
+/* Takes the place of cpg_event_confchg() for that group. */
+void cpg_pmxcfs_change(struct cpg_engine *engine, const struct cpg_change *change);
+/* Quorum was decided, or the timer has expired. */
+void cpg_pmxcfs_look(struct cpg_engine *engine);
 
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */
@@ -178,6 +191,8 @@ bool cpg_pid_yield(struct cpg_engine *engine, struct cpg_client *client,
 
 /* cpg_events.c */
 void cpg_event_change(struct cpg_engine *engine, const struct cpg_change *change);
+/* Only tells the local members. */
+void cpg_event_confchg(struct cpg_engine *engine, const struct cpg_change *change);
 void cpg_event_totem(struct cpg_engine *engine, struct cpg_client *client);
 /* The payload goes on in `rest`, which has at most CPG_REST_MAX pieces. */
 #define CPG_REST_MAX	200u

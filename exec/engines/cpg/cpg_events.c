@@ -35,8 +35,8 @@ put_addresses(struct cpg_wire_address *to, const struct cpg_member *members, siz
 	return to;
 }
 
-static void
-tell_change(struct cpg_engine *engine, const struct cpg_change *change)
+void
+cpg_event_confchg(struct cpg_engine *engine, const struct cpg_change *change)
 {
 	const struct cpg_group *group = change->group;
 	size_t count = group->member_count + change->left_count + change->joined_count;
@@ -102,8 +102,10 @@ cpg_event_change(struct cpg_engine *engine, const struct cpg_change *change)
 	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next)
 		if (change->joined_count > 0 && local->large_open)
 			local->large_void = true;
-	if (group->locals != nullptr)
-		tell_change(engine, change);
+	if (cpg_pmxcfs_owns(engine, group))
+		cpg_pmxcfs_change(engine, change);
+	else if (group->locals != nullptr)
+		cpg_event_confchg(engine, change);
 	for (size_t i = 0; i < change->joined_count; i++) {
 		struct cpg_local *local = change->joined[i].node_id == here ?
 		    cpg_local_find(engine, change->joined[i].id) : nullptr;
