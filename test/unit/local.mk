@@ -23,7 +23,7 @@ unit_scripts += test/unit/test_setup_drbd.py
 EXTRA_DIST += test/unit/setup_drbd.states
 unit_scripts += test/unit/test_setup_workload.py test/unit/test_setup_checks.py
 unit_scripts += test/unit/test_setup_advice.py test/unit/test_setup_messages.py
-EXTRA_DIST += test/unit/crm_mon test/unit/explain
+EXTRA_DIST += test/unit/saved.py test/unit/crm_mon test/unit/explain
 TESTS += $(unit_scripts)
 EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \
 	test/unit/timeline_browser.js test/package.json

@@ -19,9 +19,13 @@ import random
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
+
+sys.dont_write_bytecode = True
+from saved import saved_variants  # noqa: E402
 
 TOP = Path(__file__).resolve().parents[2]
 GOOD = """totem {
@@ -435,6 +439,14 @@ class OverTheRelease(Refusals):
                 self.assertEqual(self.steps(), seen[-1], text)
         self.assertIn(set(), seen)
         self.assertEqual(set().union(*seen), set(STEPS))
+
+    def test_an_encoding_that_only_the_release_reads(self) -> None:
+        for data in saved_variants(CLEAR):
+            self.conf.write_bytes(data)
+            with self.subTest(data=data):
+                self.assertTrue(self.view_of(RELEASE / "corosync")["starts"])
+                self.assertEqual("as UTF-8" in self.refusal("2"),
+                                 not self.view_of(Path("corosync").resolve())["starts"])
 
     def test_the_confirmations(self) -> None:
         self.conf.write_text(SILENT.replace("votequorum", "ykd")

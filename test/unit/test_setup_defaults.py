@@ -29,6 +29,7 @@ from corosync_setup.agent import clients, old_defaults, uidgid, upgrade  # noqa:
 from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.agent.files import text_read, text_write  # noqa: E402
 from corosync_setup.settings import Settings  # noqa: E402
+from saved import saved_variants  # noqa: E402
 
 OLD = os.path.abspath(os.environ.get("RELEASED", "test/cluster/released") + "/a20f7210/corosync")
 SEALINGS = ([], ["crypto_cipher:"], ["crypto_type: nss"], ["key: " + "k" * 200], ["secauth: off"],
@@ -132,6 +133,17 @@ class Files(unittest.TestCase):
         for value, device in ("off", None), ("", None), ("/run/dog", "/run/dog"):
             text = file_make([], None, "list") + f"resources {{\nwatchdog_device: {value}\n}}\n"
             self.assertEqual(self.look(text)["watchdog"], device)
+
+    @needs_release
+    def test_an_encoding_that_only_the_release_reads(self) -> None:
+        text = uidgid.TRIAL_FILE + "quorum {\nprovider: corosync_votequorum\n}\n"
+        for data in saved_variants(text):
+            self.agent.file.write_bytes(data)
+            starts = subprocess.run(["./corosync", "--print", "-c", self.agent.file],
+                                    capture_output=True).returncode == 0
+            with self.subTest(data=data), \
+                    nullcontext() if starts else self.assertRaisesRegex(Failure, "as UTF-8"):
+                self.look(text_read(self.agent.file) or "")
 
     @needs_release
     def test_a_key_that_others_can_write_is_refused(self) -> None:

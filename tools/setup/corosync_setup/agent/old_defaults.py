@@ -21,6 +21,9 @@ from .obstacles import read
 
 PROVIDER = "quorum.provider"
 CLEAR = {"totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
+# Only the old daemon reads UTF-16, CR as the line end, and a value in the quotes of Windows-1252.
+GUESSED = re.compile(r"""\A.{,3}\0|\A.*\r[^\r\n].*[\r\n]*\Z"""
+                     r"""|^[^#\n]*:[ \t]*(["'\u2018-\u201f][^#\n]*)?[\udc91-\udc94]""", re.M)
 OWN_ENGINES = {"cfg", "cmap", "cpg", "quorum", "sam", "testquorum", "votequorum"}
 
 
@@ -84,6 +87,9 @@ def _written(program: str, text: str, keys: Mapping[str, str], changes: Mapping[
 
 def look(program: str, text: str, offered: Collection[str]) -> dict[str, Any]:
     """Returns the keys to write, the text with them, and a watchdog device that the file names."""
+    if GUESSED.search(text):
+        raise Failure("The new daemon would not start. Save corosync.conf as UTF-8 with LF at the "
+                      "end of each line, and delete typographic quotes around values.")
     keys = _keys(program, text)
     changes, device = _changes(keys, offered), keys.get("resources.watchdog_device", "")
     return {"changes": changes,
