@@ -28,6 +28,7 @@ from corosync_setup import Failure, Places  # noqa: E402
 from corosync_setup.agent import clients, old_defaults, uidgid, upgrade  # noqa: E402
 from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.agent.files import text_read, text_write  # noqa: E402
+from corosync_setup.cluster import equal_check  # noqa: E402
 from corosync_setup.settings import Settings  # noqa: E402
 from saved import saved_variants  # noqa: E402
 
@@ -87,7 +88,7 @@ class Files(unittest.TestCase):
         self.agent.key_write(None, "ab" * 256)
 
     def read(self, text: str, program: str = "corosync") -> Settings:
-        host: Any = None
+        host: Any = SimpleNamespace(name="n")
         return Settings(host, text, self.agent.parse(text, program))
 
     def look(self, text: str, *engines: str) -> dict[str, Any]:
@@ -144,6 +145,12 @@ class Files(unittest.TestCase):
             with self.subTest(data=data), \
                     nullcontext() if starts else self.assertRaisesRegex(Failure, "as UTF-8"):
                 self.look(text_read(self.agent.file) or "")
+
+    @needs_release
+    def test_sync_is_no_remedy_for_one_text_with_two_meanings(self) -> None:
+        text = file_make([], ["provider: corosync_votequorum"], "list")
+        with self.assertRaisesRegex(Failure, "Write that key on all nodes"):
+            equal_check([self.read(text, OLD), self.read(text)], Settings.start_difference)
 
     @needs_release
     def test_a_key_that_others_can_write_is_refused(self) -> None:

@@ -313,10 +313,14 @@ def equal_check(files: list[Settings],
     for file in files:
         if key := difference(files[0], file):
             choice = " --from NODE" * (file.version == files[0].version)
+            remedy = ("Repeat the command that was interrupted, or run "
+                      f"'corosync-setup sync{choice}'.")
+            if file.text == files[0].text:
+                remedy = ("Their text is the same, but the installed versions have different "
+                          "defaults. Write that key on all nodes; see NEWS.md.")
             raise Refusal(Check.DIFFERENT_FILES,
                           f"The files of {files[0].host.name} and {file.host.name} differ in "
-                          f"{key}; see {file.place(key)}. Repeat the command that was "
-                          f"interrupted, or run 'corosync-setup sync{choice}'.")
+                          f"{key}; see {file.place(key)}. {remedy}")
 
 
 def changes_show(run: Run, old: str | None, new: str) -> None:
