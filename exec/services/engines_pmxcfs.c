@@ -13,7 +13,8 @@
  *	MERGING	  It joins the others.  Its votes do not count while it hears a node outside its
  *		  ring, unless that ring has quorum without them.  With two_node both sides would
  *		  have quorum.  And that node may have the only copy of its last write, because
- *		  pmxcfs drops the messages that it reads after a loss of quorum.
+ *		  pmxcfs drops the messages that it reads after a loss of quorum.  So may a member
+ *		  whose pmxcfs is not in the group, for which it waits in the same way.
  *	RUNNING	  Its votes count, unless pmxcfs has just left the group and the node lacks quorum.
  *		  pmxcfs leaves if a write is delivered after the loss of quorum.
  */
@@ -41,16 +42,18 @@ engines_pmxcfs_begin(struct engines *set)
 	engines_log(set, "MAIN", LOG_NOTICE, "This node waits up to %u s for pmxcfs before it "
 	    "joins the cluster.", (unsigned int) (WAIT_NS / SEC_NS));
 	r = kv_set_u8(set->config.store, PMXCFS_KEY_JOINED, 0);
+	if (r == 0)
+		r = kv_set_u8(set->config.store, PMXCFS_KEY_NODES, 0);
 	return r < 0 ? r : kv_set_u8(set->config.store, PMXCFS_KEY_AWAITED, 1);
 }
 
-static bool
-has_joined(const struct engines *set)
+static uint8_t
+key_read(const struct engines *set, const char *key)
 {
 	struct cs_value value;
 
-	return kv_get(set->config.store, PMXCFS_KEY_JOINED, &value) == 0
-	    && value.type == CS_VALUE_UINT8 && *(const uint8_t *) value.data != 0;
+	return kv_get(set->config.store, key, &value) == 0 && value.type == CS_VALUE_UINT8
+	    ? *(const uint8_t *) value.data : 0;
 }
 
 static void
@@ -83,14 +86,25 @@ alone_look(struct engines *set, uint64_t now_ns)
 	totem_alone_set(set->config.totem, false);
 }
 
-/* This runs before the engines learn of a new ring, so the votes count from its beginning. */
+/* The group has its new members only at the activation of the ring.  A node that joins a quorate
+ * ring must not wait for that, because a half loses its witness beside a member without votes. */
+static bool
+ring_is_ready(const struct engines *set)
+{
+	return totem_has_quorate_member(set->config.totem)
+	    || key_read(set, PMXCFS_KEY_NODES) >= set->regular_config.member_count;
+}
+
+/* This runs before the engines learn of a new ring, so the votes can count from its beginning. */
 static void
 merging_look(struct engines *set, uint64_t now_ns)
 {
 	struct pmxcfs_wait *wait = &set->pmxcfs;
 	const bool is_over = now_ns >= wait->start_ns + WAIT_NS;
+	const bool is_complete = !totem_hears_outsider(set->config.totem, now_ns)
+	    && ring_is_ready(set);
 
-	if (is_over || set->quorum.quorate || !totem_hears_outsider(set->config.totem, now_ns))
+	if (is_over || set->quorum.quorate || is_complete)
 		wait->phase = PMXCFS_RUNNING;
 }
 
@@ -120,7 +134,7 @@ engines_pmxcfs_look(struct engines *set)
 	now_ns = shell_now_ns();
 	if (wait->start_ns == 0)
 		wait->start_ns = now_ns;
-	if (has_joined(set) != wait->is_joined) {
+	if ((key_read(set, PMXCFS_KEY_JOINED) != 0) != wait->is_joined) {
 		wait->is_joined = !wait->is_joined;
 		wait->left_ns = wait->is_joined ? 0 : now_ns;
 	}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The group of Proxmox's file system.  The daemon learns here whether it has a member on this node.
+ * The group of Proxmox's file system.  The daemon learns here on which nodes it has members.
  *
  * pmxcfs queues writes while it receives the data of another member.  When it is told that it is
  * alone, it applies them to its old data, unless it has already read of a loss of quorum on another
@@ -42,14 +42,24 @@ has_local_member(const struct cpg_engine *engine, const struct cpg_group *group)
 	return false;
 }
 
-static void
-joined_show(const struct cpg_engine *engine, const struct cpg_group *group)
+/* The members ascend by node id. */
+static uint8_t
+nodes_count(const struct cpg_group *group)
 {
-	const uint8_t is_joined = has_local_member(engine, group);
-	const struct cs_value value = { CS_VALUE_UINT8, &is_joined, sizeof is_joined };
+	uint8_t count = 0;
 
-	if (engine->ops->store(engine->host)->set(engine->host, nullptr, PMXCFS_KEY_JOINED,
-	    &value) < 0)
+	for (size_t i = 0; i < group->member_count; i++)
+		if (i == 0 || group->members[i].node_id != group->members[i - 1].node_id)
+			count++;
+	return count;
+}
+
+static void
+key_show(const struct cpg_engine *engine, const char *key, uint8_t number)
+{
+	const struct cs_value value = { CS_VALUE_UINT8, &number, sizeof number };
+
+	if (engine->ops->store(engine->host)->set(engine->host, nullptr, key, &value) < 0)
 		cpg_out_of_memory(engine);
 }
 
@@ -118,5 +128,6 @@ cpg_pmxcfs_change(struct cpg_engine *engine, const struct cpg_change *change)
 		cpg_pmxcfs_look(engine);
 	else
 		deferral_end(engine, change->joined, change->joined_count);
-	joined_show(engine, change->group);
+	key_show(engine, PMXCFS_KEY_JOINED, has_local_member(engine, change->group));
+	key_show(engine, PMXCFS_KEY_NODES, nodes_count(change->group));
 }

@@ -321,6 +321,15 @@ totem_hears_outsider(const struct totem *t, uint64_t now_ns)
 	return false;
 }
 
+bool
+totem_has_quorate_member(const struct totem *t)
+{
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		if (t->ours->slot[i] != SELF && t->peer[t->ours->slot[i]].weight >= WEIGHT_QUORATE)
+			return true;
+	return false;
+}
+
 /* --- probes and rings --- */
 
 /* Whether we should ask for that node's version again, before it ceases to count. */
