@@ -145,11 +145,14 @@ START_TEST(own_departure_is_not_deferred)
 }
 END_TEST
 
-START_TEST(departure_in_a_quorate_ring_is_not_deferred)
+START_TEST(departure_in_a_quorate_ring_is_deferred)
 {
 	begin(&group, /* on_proxmox= */ true);
 	world_close(world, conn[1]);
 	world_settle(world);
+	time_pass(10 * SEC_NS - 1);
+	ck_assert_uint_eq(conn[0]->event_count, 0);
+	time_pass(1);
 	change_expect(1, 1, 0);
 }
 END_TEST
@@ -178,7 +181,7 @@ main(void)
 	tcase_add_test(tc, deferral_ends_without_quorum);
 	tcase_add_test(tc, deferral_outlasts_a_change_of_the_ring);
 	tcase_add_test(tc, own_departure_is_not_deferred);
-	tcase_add_test(tc, departure_in_a_quorate_ring_is_not_deferred);
+	tcase_add_test(tc, departure_in_a_quorate_ring_is_deferred);
 	tcase_add_loop_test(tc, other_programs_are_told_at_once, 0, 2);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);

@@ -5,9 +5,10 @@
  *
  * pmxcfs queues writes while it receives the data of another member.  When it is told that it is
  * alone, it applies them to its old data, unless it has already read of a loss of quorum on another
- * connection.  But members leave at the transitional configuration, before quorum is decided.  So
- * that change is deferred until the node is sure to have quorum.  If a member joins first, pmxcfs
- * gets both in one change, and applies the writes after it has exchanged data with that member.
+ * connection.  But members leave at the transitional configuration, before quorum is decided, and a
+ * pmxcfs may leave while its node votes on.  So that change is deferred until the node has quorum
+ * in a ring of its own.  If a member joins first, pmxcfs gets both in one change, and applies the
+ * writes after it has exchanged data with that member.  A pmxcfs that is up to date writes on.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +19,7 @@
 
 #define GROUP	"pve_dcdb_v1"	/* pmxcfs counts the NUL in the length of this name */
 
-/* A queued write blocks its directory, so it must fail if quorum does not return. */
+/* A queued write blocks its directory, so the deferral has a limit. */
 constexpr uint64_t DEFERRAL_NS = 10 * SEC_NS;
 
 bool
@@ -92,8 +93,17 @@ deferral_end(struct cpg_engine *engine, const struct cpg_member *joined, size_t 
 	free(deferral.left);
 }
 
-/* The time runs from the first result without quorum.  While the ring changes, pmxcfs may still
- * believe in the quorum of the old ring, so the limit does not apply. */
+static bool
+is_quorate_alone(const struct cpg_engine *engine)
+{
+	size_t node_count;
+
+	(void) cpg_state_nodes(engine->state, &node_count);
+	return node_count == 1 && engine->ops->quorum(engine->host)->quorate;
+}
+
+/* The time runs from the first active ring.  While the ring changes, pmxcfs may still believe in
+ * the quorum of the old ring, so the limit does not apply. */
 void
 cpg_pmxcfs_look(struct cpg_engine *engine)
 {
@@ -105,7 +115,7 @@ cpg_pmxcfs_look(struct cpg_engine *engine)
 	now_ns = engine->ops->now_ns(engine->host);
 	if (deferral->end_ns == 0)
 		deferral->end_ns = now_ns + DEFERRAL_NS;
-	if (engine->ops->quorum(engine->host)->quorate || now_ns >= deferral->end_ns)
+	if (is_quorate_alone(engine) || now_ns >= deferral->end_ns)
 		deferral_end(engine, nullptr, 0);
 	else
 		engine->ops->timer(engine->host, deferral->end_ns);
