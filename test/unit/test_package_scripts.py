@@ -455,6 +455,10 @@ class OverTheRelease(Refusals):
         self.assertEqual(self.steps(**OVERRIDE), {"watchdog"})
         self.assertEqual(self.steps(**CONFIRMED), set())
 
+    def test_the_refusal_names_the_version(self) -> None:
+        self.conf.write_text(SILENT)
+        self.assertIn("Version 3.99+0.6.0 is installed", self.refusal("2"))
+
     def test_the_file_of_the_service_counts(self) -> None:
         self.assertEqual(self.steps(), set())
         silent = self.write("silent.conf", SILENT)
