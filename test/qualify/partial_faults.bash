@@ -9,7 +9,7 @@
 #	KIND_needed	outlasts the deadline while quorum needs node a, and must cost nothing
 #
 # Each begins while the ring runs, and no further fault begins until it has ended or node a is
-# excluded.  TESTED.md lists the longer waits that such an overlap can cause.
+# excluded.  docs/known-bugs.md lists the longer waits that such an overlap can cause.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
 
 # --- when the rules hold --------------------------------------------------------------------------

@@ -49,7 +49,7 @@ class Finding(NamedTuple):
 def is_outdated_only_here(node: int, theirs: Check, ours: Check) -> bool:
     """They have refused the edit, so their node could not miss it.
 
-    This is a known bug in TESTED.md.  Admitting the node would not allow two quorums.
+    This is a known bug in docs/known-bugs.md.  Admitting the node would not allow two quorums.
     """
     return ours.nodes[node].is_outdated and not theirs.nodes[node].is_outdated
 

@@ -10,10 +10,18 @@ cd "$(dirname "$0")/../.." || exit 99
 
 is_silent() { ! "$@" | sed 's/^/# /' | grep .; }
 
-unlisted()		# FILE
+unlisted()
 {
-	for page in docs/*.md; do
-		grep -q -F "$page" "$1" || echo "$page"
+	for page in docs/*.md docs/developers/*.md; do
+		[ "$page" = docs/README.md ] || grep -q -F "](${page#docs/})" docs/README.md ||
+			echo "$page"
+	done
+}
+
+uninstalled()
+{
+	for file in docs/*.md docs/*.svg docs/*.png docs/developers/*.md; do
+		grep -q -F "$file" docs/local.mk || echo "$file"
 	done
 }
 
@@ -49,8 +57,8 @@ unguarded_directories()
 	    /[ (]directory=|\.directory = / && !/wait_if_lost(=True| = [^0])/ { print FILENAME }'
 }
 
-ok "the README lists each guide" is_silent unlisted README.md
-ok "each guide is installed" is_silent unlisted docs/local.mk
+ok "the index lists each guide" is_silent unlisted
+ok "each guide and picture is installed" is_silent uninstalled
 ok "each link leads to a file and a heading" is_silent dead_links
 ok "no page for users names an old version" is_silent \
     grep -E '(^|[^0-9.])0\.[12]\.0' README.md docs/*.md man/*.[0-9]
