@@ -202,6 +202,18 @@ function check_include(line,    name, angle, folder, why)
 		say(FNR, "layering", "includes " name "; " why)
 }
 
+# The hosts of the replica core read its state, and change it only through its functions.
+function check_core_state(code,    member)
+{
+	if (room !~ /^(lib\/replica\/(disk|driver)|tools\/replicatool)$/)
+		return
+	member = "core(->|\\.)[]A-Za-z0-9_.[]+"
+	if (code ~ member " *([-+*|&^]?=[^=]|\\+\\+|--)" \
+	    || code ~ "(\\+\\+|--|mem(cpy|set)\\(&?)([a-z_]+->)?" member \
+	    || code ~ "^\t+struct [a-z_]+ \\*[a-z_]+ = &([a-z_]+->)?" member)
+		say(FNR, "core-state", "changes the state of the core; call a function of the core")
+}
+
 # --- functions -----------------------------------------------------------------------------------
 
 function function_begin()
@@ -258,7 +270,7 @@ function file_begin()
 BEGIN {
 	layers_define()
 	if (list_rules) {
-		n = split("blank-end columns copyright file-length function-head " \
+		n = split("blank-end columns copyright core-state file-length function-head " \
 		    "function-length indent layering line-comment operator spdx unfinished", \
 		    rules, " ")
 		for (i = 1; i <= n; i++)
@@ -297,6 +309,7 @@ is_c {
 	}
 	was_comment = in_comment
 	code = strip($0)
+	check_core_state(code)
 	if (!was_comment && /^        / && code !~ /^ *$/)
 		say(FNR, "indent", "eight blanks; indent with tabs")
 	if (!was_comment && /^[ \t]*#[ \t]*include[ \t]*[<"]/)

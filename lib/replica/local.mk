@@ -10,7 +10,8 @@ libreplicaparts_la_SOURCES = lib/replica/core/answers.c lib/replica/core/backlog
 	lib/replica/core/operator.h lib/replica/core/pace.c lib/replica/core/parts.h \
 	lib/replica/core/promises.c \
 	lib/replica/core/requests.c lib/replica/core/rivals.c lib/replica/core/round.c \
-	lib/replica/core/skip.c lib/replica/core/status.c lib/replica/core/suspect.c \
+	lib/replica/core/skip.c lib/replica/core/state.h lib/replica/core/status.c \
+	lib/replica/core/stored.c lib/replica/core/stored.h lib/replica/core/suspect.c \
 	lib/replica/core/suspect.h lib/replica/core/view.c lib/replica/core/voters.c \
 	lib/replica/core/wire.h lib/replica/disk/directory.c lib/replica/disk/directory.h \
 	lib/replica/disk/journal.c lib/replica/disk/journal.h lib/replica/disk/load.c \

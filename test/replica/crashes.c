@@ -4,6 +4,7 @@
  * The episode in which a command crashes the programs.  The operator records its skip in one
  * directory after the other, among the faults of faults.c.  In some seeds one program is immune.
  */
+#include "lib/replica/core/suspect.h"
 #include "lib/replica/disk/suspect_files.h"
 #include "test/replica/mistakes.h"
 

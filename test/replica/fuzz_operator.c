@@ -4,6 +4,7 @@
  * A seeded fuzzer for all that corosync-replicatool and its end in the library read: questions,
  * reports and backups.  The argument is the number of seeds.
  */
+#include "lib/replica/core/parts.h"
 #include "lib/replica/core/operator.h"
 #include "test/fuzz/input.h"
 #include "tools/replicatool/replicatool.h"

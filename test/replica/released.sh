@@ -28,7 +28,9 @@ fi
 headers_share()
 {
 	from=$top/lib/replica to=$work/shared/lib/replica
-	cp "$from/core/log.h" "$to/core" &&
+	cp "$from/core/log.h" "$from/core/core.h" "$from/core/stored.h" "$to/core" &&
+	    grep '^bool core_state_read' "$work/source/lib/replica/core/core.h" \
+	    >> "$to/core/stored.h" &&
 	    cp "$from/disk/journal.h" "$from/disk/store.h" "$to/disk" &&
 	    sed -n '/^struct rules {/,/^extern const struct rules/p' \
 	    "$work/source/lib/replica/core/core.h" > "$work/rules" &&
@@ -36,7 +38,7 @@ headers_share()
 	    -e '/^struct view {/a const struct rules *rules;' \
 	    -e '/^struct round {/a const struct rules *rules, *close_due;' \
 	    -e '/^struct round {/a uint64_t hello_ns; uint32_t ignored_count;' \
-	    "$from/core/core.h" > "$to/core/core.h"
+	    "$from/core/state.h" > "$to/core/state.h"
 }
 
 compile()		# TREE FOLDER OPTION-OR-SOURCE...
@@ -48,7 +50,8 @@ compile()		# TREE FOLDER OPTION-OR-SOURCE...
 library_compile()	# TREE FOLDER
 {
 	disk=$1/lib/replica/disk
-	compile "$1" "$2" "$1"/lib/replica/core/*.c "$disk/journal.c" "$disk/load.c" \
+	compile "$1" "$2" -include lib/replica/core/parts.h -include lib/replica/core/stored.h \
+	    "$1"/lib/replica/core/*.c "$disk/journal.c" "$disk/load.c" \
 	    "$disk/mend.c" "$disk/store.c" "$disk/suspect_files.c" "$disk/upkeep.c"
 }
 

@@ -5,6 +5,7 @@
  */
 #ifndef TEST_REPLICA_SIM_H
 #define TEST_REPLICA_SIM_H
+#include "lib/replica/core/parts.h"
 #include "lib/replica/disk/store.h"
 #include "test/replica/history.h"
 #include "test/replica/simdisk.h"

@@ -6,6 +6,7 @@
 #ifndef TEST_REPLICA_STAGE_H
 #define TEST_REPLICA_STAGE_H
 #include "lib/replica/core/operator.h"
+#include "lib/replica/core/parts.h"
 
 #define REPLICAS	6
 #define LEASE_MS	1000

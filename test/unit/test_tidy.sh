@@ -137,6 +137,15 @@ for word in TO''DO FIX''ME X''XX; do
 done
 printf 'int x = 1 &&\n\t2;\n' | breaks operator exec/base/bad.h 4 "a line that ends with &&"
 echo '// x' | breaks line-comment exec/base/bad.h 4 "a // comment"
+while read -r line; do
+	printf '\t%s\n' "$line" | breaks core-state lib/replica/disk/bad.h 4 "$line"
+done << 'END'
+core->commit = 0;
+replica->core.disk.serial++;
+core->disk.rotten |= true;
+memcpy(replica->core.nodes, ids, size);
+struct offer *offer = &replica->core.offer;
+END
 printf '\n        x = 1;\n' | breaks indent exec/base/bad.h 5 "eight blanks"
 
 # --- sizes ---------------------------------------------------------------------------------------

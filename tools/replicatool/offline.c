@@ -22,7 +22,8 @@ struct finding {
 	bool damaged;
 	struct store store;
 	struct core core;
-	struct entry *crashed;		/* the command of `core.crash`; NULL: there is none */
+	struct wire_suspect crash, recorded;
+	struct entry *crashed;		/* the command of `crash`; NULL: there is none */
 	struct entry *unfinished;	/* without a crash, the one that was under way */
 	struct wire_suspect unfinished_note;
 };
@@ -79,10 +80,10 @@ note_read(const struct files *files, const char *file, const struct core *core,
 static void
 suspects_find(const struct files *files, struct finding *finding)
 {
-	struct core *core = &finding->core;
+	const struct core *core = &finding->core;
 
-	core->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
-	finding->crashed = note_read(files, SUSPECT_CRASH_FILE, core, &core->crash);
+	finding->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
+	finding->crashed = note_read(files, SUSPECT_CRASH_FILE, core, &finding->crash);
 	if (finding->crashed == nullptr)
 		finding->unfinished = note_read(files, SUSPECT_UNFINISHED_FILE, core,
 		    &finding->unfinished_note);
@@ -151,11 +152,12 @@ finding_show(const struct finding *finding)
 	if (core->is_outvoted)
 		puts("Digest:    differed from that of the majority");
 	if (finding->crashed != nullptr)
-		printf("Crashed:   at position %" PRIu64 "\n", core->crash.position);
+		printf("Crashed:   at position %" PRIu64 "\n", finding->crash.position);
 	if (finding->unfinished != nullptr)
 		printf("Under way: position %" PRIu64 "\n", finding->unfinished_note.position);
-	if (suspect_is_logged(core, &core->recorded))
-		printf("Skip:      recorded for position %" PRIu64 "\n", core->recorded.position);
+	if (suspect_is_logged(core, &finding->recorded))
+		printf("Skip:      recorded for position %" PRIu64 "\n",
+		    finding->recorded.position);
 }
 
 void
@@ -187,9 +189,7 @@ state_write(struct directory *directory, struct finding *finding)
 	core_prepare(&empty);
 	if (!store_open(&store, &directory->files, finding->name, directory->birth, &empty))
 		return store.error;
-	core_renew(core, core->run_id);
-	core->disk.snapshot_due = true;
-	core->restore.serial = core->run_id;
+	core_on_salvage(core);
 	while (core->disk.snapshot_due && store_take(&store, core, 1)) {
 		store_write(&store);
 		store_done(&store, core, 1);
@@ -282,11 +282,11 @@ suspect_require(const struct finding *finding, const char *text)
 
 	if (!has_state(finding) || finding->damaged)
 		fail("The directory is damaged or has no state, so it has no vote on a skip.");
-	if (finding->crashed != nullptr && (*end != '\0' || position != core->crash.position))
+	if (finding->crashed != nullptr && (*end != '\0' || position != finding->crash.position))
 		fail("The program has crashed at position %" PRIu64 ", not at \"%s\". Record one "
-		    "skip for each start, on a majority.", core->crash.position, text);
+		    "skip for each start, on a majority.", finding->crash.position, text);
 	if (finding->crashed != nullptr)
-		return core->crash;
+		return finding->crash;
 	if (*end != '\0' || position <= core->log.base)
 		fail("The position must be a number above %" PRIu64 ", because the snapshot has "
 		    "the commands up to there.", core->log.base);

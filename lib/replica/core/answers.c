@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "lib/replica/core/operator.h"
+#include "lib/replica/core/parts.h"
 
 #define USER_TEXT_BYTES	sizeof "user 18446744073709551615"
 

@@ -28,10 +28,10 @@ core_digest_made(struct core *core, const void *digest, size_t len)
 void
 check_fail(struct core *core, const char *what)
 {
-	core_stop(core, "The state of this replica differs from that of the others: %s. %s", what,
+	core_fail(core, REPLICA_CAUSE_DIFFERS,
+	    "The state of this replica differs from that of the others: %s. %s", what,
 	    core->settings.durable ? "Move its directory away, and start it again."
 	    : "Start it again.");
-	core->status.cause = REPLICA_CAUSE_DIFFERS;
 }
 
 static void

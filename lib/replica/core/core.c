@@ -16,6 +16,7 @@ core_init(struct core *core, const struct core_settings *settings)
 {
 	memset(core, 0, sizeof *core);
 	core->settings = *settings;
+	core->count = settings->count;
 	core->promised = settings->first_term;
 	core->lease.length_ns = settings->lease_ns;
 	core->round.close_ns = core->requests.earliest_ns = NEVER;
@@ -52,6 +53,25 @@ core_connected(struct core *core, uint32_t nodeid, uint32_t count, bool each_nod
 	core->round_due |= core->member_count != 0 && count != core->count;
 	core->count = count;
 	core->each_node = each_node;
+}
+
+void
+core_on_nodes(struct core *core, const uint32_t ids[], uint32_t count)
+{
+	assert(count <= REPLICA_COUNT_MAX);
+	core->node_count = count;
+	memcpy(core->nodes, ids, count * sizeof *ids);
+}
+
+void
+core_on_access(struct core *core, bool is_denied)
+{
+	struct replica_status *status = &core->status;
+
+	if (is_denied && status->nodeid == 0)
+		requests_end(core, NEVER - 1, false);
+	if (status->cause == REPLICA_CAUSE_NONE || status->cause == REPLICA_CAUSE_ACCESS)
+		status->cause = is_denied ? REPLICA_CAUSE_ACCESS : REPLICA_CAUSE_NONE;
 }
 
 void
@@ -103,6 +123,17 @@ core_stop(struct core *core, const char *format, ...)
 	va_start(arguments, format);
 	service_end(core, REPLICA_CAUSE_NONE, format, arguments);
 	va_end(arguments);
+}
+
+void
+core_fail(struct core *core, replica_cause_t cause, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	service_end(core, REPLICA_CAUSE_NONE, format, arguments);
+	va_end(arguments);
+	core->status.cause = cause;
 }
 
 void

@@ -62,8 +62,9 @@ promises_load(struct core *core, const struct hello *hello, const struct stored 
 }
 
 bool
-core_state_read(struct core *core, struct reader state, struct reader annex)
+durable_read(struct core *core, const struct stored_replica *from)
 {
+	struct reader state = from->state, annex = from->annex;
 	struct hello hello = {};
 	struct stored stored;
 	uint64_t seen_history = 0;
@@ -71,8 +72,8 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	if (!wire_get(&state, &stored, sizeof stored) || !preface_read(&hello, &state)
 	    || !annex_read(&hello, &annex)
 	    || !hello_read(&hello, state) || stored.term_max > INT64_MAX
-	    || stored.lease_ns > LEASE_MS_MAX * MS_NS || stored.skipped > core->log.base
-	    || (hello.says.origin != 0) != (core->restoring == RESTORE_DUE))
+	    || stored.lease_ns > LEASE_MS_MAX * MS_NS || stored.skipped > from->log.base
+	    || (hello.says.origin != 0) != (from->snapshot.data != nullptr))
 		return false;
 	/* Version 0.4.0 may have written a wire_suspect there, which is longer. */
 	if (annex.left == sizeof seen_history)
@@ -94,9 +95,9 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->lineage = hello.lineage;
 	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);
 	/* Only a failure tells for certain where the last program stood. */
-	core->doubt = (hello.annex.health & HEALTH_FAILED) != 0 ? hello.annex.doubt : core->log.end;
+	core->doubt = (hello.annex.health & HEALTH_FAILED) != 0 ? hello.annex.doubt : from->log.end;
 	core->skipped = stored.skipped;
-	core->restored = core->log.base;
+	core->restored = from->log.base;
 	core->ready_index = NEVER;
 	memcpy(core->skips, hello.preface.skips, sizeof core->skips);
 	electorate_copy(&core->electorate, &hello.electorate);

@@ -45,6 +45,15 @@ state_is_replaced(const struct core *core)
 }
 
 void
+core_on_mark(struct core *core, enum core_mark mark, bool overflows)
+{
+	core->witness |= mark == MARK_UNSYNCED || mark == MARK_STORED;
+	core->unsure = mark == MARK_UNKNOWN;
+	core->overflows = overflows;
+	core->unmarked = mark != MARK_STORED;
+}
+
+void
 core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_t new_id)
 {
 	const bool knows_better = core->origin != 0 && core->node_history != 0;

@@ -220,6 +220,28 @@ founder_reload(struct core *core)
 }
 
 void
+core_on_snapshot_call(struct core *core)
+{
+	assert(core->offer.state == OFFER_MAKING && !core->offer.in_callback);
+	core->offer.in_callback = true;
+}
+
+void
+core_on_snapshot_return(struct core *core, bool continues)
+{
+	assert(core->offer.in_callback);
+	core->offer.in_callback = false;
+	core->offer.forks = continues;
+	core->lease.busy_ns = 0;
+}
+
+void
+core_on_snapshot_size(struct core *core, size_t bytes, uint64_t now_ns)
+{
+	backlog_snapshot_note(core, bytes, now_ns - core->offer.begun_ns);
+}
+
+void
 core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;

@@ -5,7 +5,7 @@
  */
 #ifndef REPLICA_OPERATOR_H
 #define REPLICA_OPERATOR_H
-#include "lib/replica/core/parts.h"
+#include "lib/replica/core/core.h"
 
 #include <corosync/ipc/operator_wire.h>
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What the parts of the protocol call in each other.  core.h has their state.
+ * What the parts of the protocol call in each other.  state.h has their state.
  */
 #ifndef REPLICA_PARTS_H
 #define REPLICA_PARTS_H
-#include "lib/replica/core/core.h"
+#include "lib/replica/core/stored.h"
 
 static inline uint32_t
 voter_weight(const struct voters *voters, const struct voter *voter)
@@ -155,6 +155,8 @@ void view_commit(struct core *core);
 void view_ask_round(struct core *core);
 void view_tick(struct core *core);
 
+/* Takes over the state and its annex.  False: they are not valid, and nothing has changed. */
+[[nodiscard]] bool durable_read(struct core *core, const struct stored_replica *from);
 bool durable_has(const struct core *core, uint64_t serial);
 /* Returns the position that this replica may acknowledge, as in the head of a message. */
 uint64_t durable_ack(const struct core *core);

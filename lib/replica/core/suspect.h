@@ -7,10 +7,6 @@
 #define REPLICA_SUSPECT_H
 #include "lib/replica/core/parts.h"
 
-#define SUSPECT_SKIP_FILE	"replica.skip"
-
-uint64_t suspect_sum(const struct wire_entry *head, const uint8_t *data);
-bool suspect_is_logged(const struct core *core, const struct wire_suspect *suspect);
 /* The replica stands before a command whose skip is recorded. */
 bool suspect_waits(const struct core *core);
 /* A majority has the log up to `end`.  Returns how much of it this replica takes as committed. */

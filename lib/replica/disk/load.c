@@ -12,6 +12,7 @@
 #define PIECE_BYTES	(1u << 20)
 
 struct loading {
+	struct stored_replica stored;
 	struct store_batch last;	/* kind 0: no batch has come */
 	uint8_t state[CORE_STATE_BYTES_MAX], annex[CORE_STATE_BYTES_MAX];
 	size_t state_len, annex_len;
@@ -20,9 +21,10 @@ struct loading {
 };
 
 static int
-piece_load(struct store *store, struct core *core, struct reader body)
+piece_load(struct store *store, struct loading *loading, const struct core *core,
+    struct reader body)
 {
-	struct snapshot *snapshot = &core->restore;
+	struct snapshot *snapshot = &loading->stored.snapshot;
 	struct store_piece head;
 	size_t len;
 
@@ -35,7 +37,7 @@ piece_load(struct store *store, struct core *core, struct reader body)
 			snapshot->data = core->settings.snapshot_alloc((size_t) head.total);
 		if (snapshot->data == nullptr)
 			return -ENOMEM;
-		log_reset(&core->log, head.index);
+		log_reset(&loading->stored.log, head.index);
 	}
 	len = (size_t) least(body.left, snapshot->total - snapshot->filled);
 	memcpy(snapshot->data + snapshot->filled, body.at, len);
@@ -58,12 +60,13 @@ annex_load(struct loading *loading, struct reader body)
 }
 
 static int
-batch_load(struct loading *loading, struct core *core, struct reader body)
+batch_load(struct loading *loading, struct reader body)
 {
 	struct store_batch *head = &loading->last;
+	struct log *log = &loading->stored.log;
 
 	if (!wire_get(&body, head, sizeof *head) || head->kind != STORE_BATCH
-	    || head->index < core->log.base || head->index > core->log.end
+	    || head->index < log->base || head->index > log->end
 	    || head->state_bytes > least(body.left, sizeof loading->state))
 		return -EBADMSG;
 	if (head->state_bytes > 0) {
@@ -73,14 +76,14 @@ batch_load(struct loading *loading, struct core *core, struct reader body)
 		body.left -= loading->state_len;
 		annex_load(loading, body);
 	}
-	log_truncate(&core->log, head->index);
-	if (!log_read(&core->log, body))
+	log_truncate(log, head->index);
+	if (!log_read(log, body))
 		return -ENOMEM;
-	return head->commit >= core->log.base && head->commit <= core->log.end ? 0 : -EBADMSG;
+	return head->commit >= log->base && head->commit <= log->end ? 0 : -EBADMSG;
 }
 
 static int
-records_load(struct store *store, struct loading *loading, struct core *core)
+records_load(struct store *store, struct loading *loading, const struct core *core)
 {
 	struct buffer record = {};
 	int result = 0, found = 0;
@@ -89,36 +92,47 @@ records_load(struct store *store, struct loading *loading, struct core *core)
 		const struct reader body = { record.data, record.len };
 
 		result = loading->last.kind == 0 && record.data[0] == STORE_PIECE
-		    ? piece_load(store, core, body) : batch_load(loading, core, body);
+		    ? piece_load(store, loading, core, body) : batch_load(loading, body);
 	}
 	buffer_free(&record);
 	loading->is_cut = result == 0 && found == -EBADMSG;
 	return result != 0 || loading->is_cut ? result : found;
 }
 
-/* Loads the records of an open journal up to the first bad one. */
 static int
-core_load(struct store *store, struct loading *loading, struct core *core)
+loading_hand_over(struct store *store, struct loading *loading, struct core *core)
 {
-	const int error = records_load(store, loading, core);
-	const bool has_snapshot = core->restore.data != nullptr;
+	struct stored_replica *stored = &loading->stored;
+	const bool has_snapshot = stored->snapshot.data != nullptr;
 
-	core->restoring = has_snapshot ? RESTORE_DUE : RESTORE_NONE;
-	if (error != 0 || (loading->last.kind == 0 && !has_snapshot))
-		return error;
-	core->commit = store->commit = loading->last.commit;
-	core->applied = core->log.base;
-	core->disk.taken = core->disk.synced_end = core->log.end;
-	if ((has_snapshot ? core->restore.filled != core->restore.total : core->log.end != 0)
-	    || (loading->is_cut && !loading->takes_part)
-	    || !core_state_read(core, (struct reader) { loading->state, loading->state_len },
-	    (struct reader) { loading->annex, loading->annex_len }))
+	if (loading->last.kind == 0 && !has_snapshot)
+		return 0;
+	stored->commit = loading->last.commit;
+	stored->state = (struct reader) { loading->state, loading->state_len };
+	stored->annex = (struct reader) { loading->annex, loading->annex_len };
+	if ((loading->is_cut && !loading->takes_part) || !core_on_load(core, stored))
 		return -EBADMSG;
 	store->has_snapshot = has_snapshot;
 	store->snapshot_index = core->log.base;
+	store->commit = core->commit;
 	store->end = core->log.end;
 	store->nodeid = loading->last.nodeid;
 	return 0;
+}
+
+/* Loads the records of an open journal up to the first bad one.  An error leaves the core empty. */
+static int
+core_load(struct store *store, struct loading *loading, struct core *core)
+{
+	const struct snapshot *snapshot = &loading->stored.snapshot;
+	int error = records_load(store, loading, core);
+
+	if (error == 0)
+		error = loading_hand_over(store, loading, core);
+	if (snapshot->data != nullptr)
+		core->settings.snapshot_free(snapshot->data, (size_t) snapshot->total);
+	log_reset(&loading->stored.log, 0);
+	return error;
 }
 
 /* A copy may be older than its original, and so may have forgotten promises. */
@@ -134,10 +148,8 @@ store_load(struct store *store, struct core *core)
 	if (least(loading.last.birth, store->birth) != 0 && loading.last.birth != store->birth)
 		core_renew(core, new_id);
 	suspects_load(store->journal.files, core);
-	core->disk.rotten = store->journal.mended > 0 && store->has_snapshot;
-	/* The log has grown for as long as no compaction has worked. */
-	core->settings.log_bytes_max += (size_t) least(core->log.bytes,
-	    SIZE_MAX - core->settings.log_bytes_max);
+	if (store->journal.mended > 0 && store->has_snapshot)
+		core_on_rot(core);
 	return 0;
 }
 
@@ -160,15 +172,11 @@ store_salvage(struct store *store, const struct files *files, const char *file, 
 }
 
 static int
-damage_set_aside(struct store *store, struct core *core)
+damage_set_aside(struct store *store, const struct core *core)
 {
 	const struct files *files = store->journal.files;
 
-	snapshot_drop(core, &core->restore);
-	log_reset(&core->log, 0);
-	core->restoring = RESTORE_NONE;
-	core->commit = core->applied = core->disk.taken = core->disk.synced_end = 0;
-	store->commit = store->base_bytes = 0;
+	store->base_bytes = 0;
 	core_note(core, "The directory is damaged. Its file is kept as " STORE_DAMAGED_FILE
 	    ", which corosync-replicatool inspect and salvage can read.");
 	return files->rename(files->context, STORE_FILE, STORE_DAMAGED_FILE);
@@ -200,8 +208,7 @@ store_open(struct store *store, const struct files *files, const char *name, uin
 	if (error == -ENOENT || (error == -EBADMSG && (error = damage_set_aside(store, core)) == 0))
 		error = journal_begin(store, core->settings.id);
 	store->used = files->size(files->context, STORE_USED_FILE, &size) == 0;
-	core->disk.damaged = store->used && !store->has_snapshot;
-	core->disk.is_stand_in = !store->used;
+	core_on_directory(core, store->used);
 	store->error = error;
 	return error == 0;
 }

@@ -37,16 +37,11 @@ log_is_long(const struct store *store, const struct core *core)
 static bool
 compaction_runs(const struct store *store, struct core *core, uint64_t now_ns)
 {
-	struct durability *disk = &core->disk;
-	const bool is_slow = backlog_replay_is_long(core, store->snapshot_index);
+	const bool is_wanted = core_wants_compaction(core, store->snapshot_index)
+	    && store->has_snapshot;
 
-	if (now_ns < store->compact_ns || core->failed != 0
-	    || !(((disk->rotten || is_slow) && store->has_snapshot) || log_is_long(store, core)))
-		disk->compaction = COMPACTION_NONE;
-	else if (disk->compaction != COMPACTION_RUNS)
-		disk->compaction = health_has_turn(core, true, now_ns) ? COMPACTION_RUNS
-		    : COMPACTION_WAITS;
-	return disk->compaction == COMPACTION_RUNS;
+	return core_compaction_claim(core,
+	    now_ns >= store->compact_ns && (is_wanted || log_is_long(store, core)), now_ns);
 }
 
 /* The snapshot of the next journal.  One from a donor is written while it arrives. */
@@ -210,7 +205,7 @@ next_take(struct store *store, struct core *core, const struct snapshot *source)
 	store->has_snapshot = true;
 	store->compact_index = NEVER;
 	store->next.serial = 0;
-	core->disk.snapshot_due = core->disk.replaced = false;
+	core_on_snapshot_taken(core);
 }
 
 bool
@@ -235,12 +230,13 @@ store_take(struct store *store, struct core *core, uint64_t now_ns)
 	if (store->work.batch.len > 0 || store->work.publishes) {
 		store->seal_ns = core_has_news(store, core) ? now_ns + SEAL_NS : NEVER;
 		store->serial = core->disk.serial;
-		store->end = core->disk.taken = core->log.end;
+		store->end = core->log.end;
+		core_on_log_taken(core);
 		store->commit = core->commit;
 		store->written_ns = now_ns;
 	}
 	upkeep_take(store, now_ns);
-	core->disk.write_ns = now_ns;
+	core_on_write_begin(core, now_ns);
 	return true;
 }
 
@@ -322,22 +318,18 @@ next_done(struct store *store, struct core *core, uint64_t now_ns)
 		store->compact_index = NEVER;
 		store->compact_ns = now_ns + (FAILURE_PAUSE_NS << least(store->failure_count++, 6));
 	} else if (store->work.publishes) {
-		if (core->disk.rotten)
-			core_note(core, "The directory was damaged, and is written anew.");
 		store->snapshot_index = store->work.snapshot_index;
 		store->failure_count = 0;
-		core->disk.rotten = false;
 	} else {
 		return;
 	}
-	core->disk.compaction_error = -store->work.next_error;
-	core->disk.compaction = COMPACTION_NONE;
+	core_on_compaction_end(core, -store->work.next_error);
 }
 
 void
 store_done(struct store *store, struct core *core, uint64_t now_ns)
 {
-	core->disk.write_ns = 0;
+	core_on_write_end(core);
 	if (store->error == 0) {
 		upkeep_done(store, core, now_ns);
 		next_done(store, core, now_ns);

@@ -11,7 +11,7 @@
  */
 #ifndef REPLICA_STORE_H
 #define REPLICA_STORE_H
-#include "lib/replica/core/parts.h"
+#include "lib/replica/core/stored.h"
 #include "lib/replica/disk/journal.h"
 
 #define STORE_FILE		"replica.state"

@@ -24,15 +24,11 @@ suspect_read(const struct files *files, const char *file)
 	return suspect;
 }
 
-/* After a crash the program gets the command only in a view, because the others may have skipped
- * it. */
 void
 suspects_load(const struct files *files, struct core *core)
 {
-	core->crash = suspect_read(files, SUSPECT_CRASH_FILE);
-	core->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
-	if (suspect_is_logged(core, &core->crash))
-		core->commit = least(core->commit, core->crash.position - 1);
-	if (suspect_is_logged(core, &core->recorded))
-		core->commit = least(core->commit, core->recorded.position - 1);
+	const struct wire_suspect crash = suspect_read(files, SUSPECT_CRASH_FILE);
+	const struct wire_suspect recorded = suspect_read(files, SUSPECT_SKIP_FILE);
+
+	core_on_suspects(core, &crash, &recorded);
 }

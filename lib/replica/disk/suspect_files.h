@@ -12,7 +12,7 @@
  */
 #ifndef REPLICA_SUSPECT_FILES_H
 #define REPLICA_SUSPECT_FILES_H
-#include "lib/replica/core/suspect.h"
+#include "lib/replica/core/stored.h"
 #include "lib/replica/disk/journal.h"
 
 #define SUSPECT_FORMAT		UINT64_C(0x017375736c706572)	/* "replsus" and the number 1 */

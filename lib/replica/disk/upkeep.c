@@ -86,7 +86,8 @@ upkeep_done(struct store *store, struct core *core, uint64_t now_ns)
 
 	if (!store->work.reads)
 		return;
-	core->disk.rotten |= store->work.is_rotten;
+	if (store->work.is_rotten)
+		core_on_rot(core);
 	upkeep->read_ns = now_ns + (most(upkeep->read_bytes / LOOK_BYTES, 1) - 1) * LOOK_NS;
 	if (store->work.is_rotten || upkeep->reader.end >= store->journal.end) {
 		upkeep->reader.files = nullptr;

@@ -247,8 +247,7 @@ static void
 nodes_report(struct replica *replica, const struct joining *joining)
 {
 	replica->node_count = joining->nodes.count;
-	replica->core.node_count = joining->nodes.id_count;
-	memcpy(replica->core.nodes, joining->nodes.id, sizeof replica->core.nodes);
+	core_on_nodes(&replica->core, joining->nodes.id, joining->nodes.id_count);
 	core_connected(&replica->core, joining->nodeid, joining->count, replica->count == 0);
 	ring_report(replica);
 }
@@ -339,18 +338,6 @@ keys_serve(struct replica *replica, struct joining *joining)
 	return error == CS_OK;
 }
 
-/* In a replica that was never admitted, requests with a timeout do not wait for it. */
-static void
-access_report(struct core *core, cs_error_t error)
-{
-	struct replica_status *status = &core->status;
-
-	if (error == CS_ERR_ACCESS && status->nodeid == 0)
-		requests_end(core, NEVER - 1, false);
-	if (status->cause == REPLICA_CAUSE_NONE || status->cause == REPLICA_CAUSE_ACCESS)
-		status->cause = error == CS_ERR_ACCESS ? REPLICA_CAUSE_ACCESS : REPLICA_CAUSE_NONE;
-}
-
 static void
 connection_serve(struct replica *replica)
 {
@@ -360,7 +347,7 @@ connection_serve(struct replica *replica)
 	(void) pthread_mutex_unlock(&replica->lock);
 	error = group_join(replica, &joining);
 	(void) pthread_mutex_lock(&replica->lock);
-	access_report(&replica->core, error);
+	core_on_access(&replica->core, error == CS_ERR_ACCESS);
 	if (error == CS_OK) {
 		replica->cpg = joining.cpg;
 		replica->quorum = joining.quorum;

@@ -40,9 +40,8 @@ disk_fail(struct replica *replica, int error)
 		(void) snprintf(advice, sizeof advice, " User %u must own %s%s.",
 		    (unsigned int) geteuid(), file != nullptr ? "it and " : "it and its files",
 		    file != nullptr ? file : "");
-	core_stop(&replica->core, "The directory %s%s cannot be used: %s.%s",
+	core_fail(&replica->core, REPLICA_CAUSE_DISK, "The directory %s%s cannot be used: %s.%s",
 	    path != replica->directory ? "..." : "", path, error_explain(error), advice);
-	replica->core.status.cause = REPLICA_CAUSE_DISK;
 }
 
 /* A program that waits for its volume may have been filled by those whose volumes came first.
@@ -88,7 +87,8 @@ disk_turn(struct replica *replica)
 	else if (store->error != 0)
 		disk_fail(replica, store->error);
 	/* The replica has forgotten nothing, although its lock file is a new one. */
-	replica->core.disk.serial += store->birth != replica->disk.directory.birth;
+	if (store->birth != replica->disk.directory.birth)
+		core_state_touch(&replica->core);
 	store->birth = replica->disk.directory.birth;
 	shell_settle(replica);
 	return true;
@@ -119,7 +119,7 @@ disk_run(void *argument)
 	while (!replica->closed && !replica->core.stopped && !disk->has_moved)
 		if (!disk_turn(replica))
 			disk_sleep(replica);
-	replica->core.disk.rest_ns = 0;
+	core_flush(&replica->core);
 	(void) disk_turn(replica);
 	disk->store.seal_ns = 0;
 	(void) disk_turn(replica);

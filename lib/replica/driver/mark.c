@@ -37,13 +37,20 @@ mark_open(struct node_mark *mark, cmap_handle_t cmap, const char *name)
 	mark->has_history = cmap_get_uint32(cmap, key, &mark->history) == CS_OK;
 }
 
+static enum core_mark
+mark_of(int begun)
+{
+	if (begun < 0)
+		return MARK_UNKNOWN;
+	if (begun == CMAP_BEGUN_NO)
+		return MARK_ABSENT;
+	return begun == CMAP_BEGUN_YES ? MARK_STORED : MARK_UNSYNCED;
+}
+
 void
 mark_report(const struct node_mark *mark, struct core *core, uint64_t new_id)
 {
-	core->witness |= mark->begun > CMAP_BEGUN_NO;
-	core->unsure = mark->begun < 0;
-	core->overflows = mark->overflows;
-	core->unmarked = mark->begun != CMAP_BEGUN_YES;
+	core_on_mark(core, mark_of(mark->begun), mark->overflows);
 	core_node_history(core, mark->has_history, mark->history, new_id);
 }
 

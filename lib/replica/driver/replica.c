@@ -151,7 +151,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.snapshot_resize = snapshot_resize, .snapshot_peek = snapshot_peek,
 		.version = options->version, .durable = options->directory != nullptr,
 		.digests = options->digest != nullptr, .waits_if_lost = options->wait_if_lost != 0,
-		.note = shell_note,
+		.count = options->count, .note = shell_note,
 	};
 	const bool has_id = getrandom(&settings.id, sizeof settings.id, 0) == sizeof settings.id;
 
@@ -168,7 +168,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	replica->users = 1;
 	replica->making.file = replica->crash_fd = replica->unfinished.replay_fd = -1;
 	replica->batch_count = 1;
-	replica->count = replica->core.count = options->count;
+	replica->count = options->count;
 	replica->timer_ns = NEVER;
 	replica->fd = descriptor_lift(epoll_create1(EPOLL_CLOEXEC));
 	replica->jobs_fd = descriptor_lift(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));

@@ -93,8 +93,8 @@ snapshot_end(struct replica *replica, int file, bool written)
 		(void) close(file);
 	replica->making.file = -1;
 	if (data != MAP_FAILED)
-		backlog_snapshot_note(&replica->core, (size_t) status.st_size,
-		    shell_now_ns(replica) - replica->core.offer.begun_ns);
+		core_on_snapshot_size(&replica->core, (size_t) status.st_size,
+		    shell_now_ns(replica));
 	core_snapshot_made(&replica->core, data == MAP_FAILED ? nullptr : data,
 	    (size_t) status.st_size, shell_now_ns(replica));
 }
@@ -155,11 +155,10 @@ snapshot_end_here(struct replica *replica, bool written)
 void
 snapshot_make(struct replica *replica)
 {
-	struct offer *offer = &replica->core.offer;
 	const pid_t parent = getpid();
 	const int file = descriptor_lift(memfd_create("replica snapshot", MFD_CLOEXEC));
 	int ends[2], result;
-	bool is_child;
+	bool is_child, has_forked;
 
 	if (file < 0 || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0 || !descriptors_lift(ends)) {
 		snapshot_end(replica, file, false);
@@ -168,7 +167,7 @@ snapshot_make(struct replica *replica)
 	replica->making.file = file;
 	replica->making.child_end = ends[1];
 	private_fd_keep(&replica->making.pipe, ends[0]);
-	offer->in_callback = true;
+	core_on_snapshot_call(&replica->core);
 	shell_wake(replica);
 	shell_unlock(replica);
 	result = replica->callbacks.snapshot(replica->context, file);
@@ -178,13 +177,12 @@ snapshot_make(struct replica *replica)
 		_exit(write(ends[1], &written, sizeof written) < 0 ? 1 : 0);
 	}
 	shell_lock(replica);
-	offer->in_callback = false;
-	replica->core.lease.busy_ns = 0;
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
 	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) {},
 	    WEXITED | WNOHANG | WNOWAIT) == 0;
-	offer->forks = is_child || (result > 0 && kill(result, 0) != 0 && errno == ESRCH);
-	if (!offer->forks) {
+	has_forked = is_child || (result > 0 && kill(result, 0) != 0 && errno == ESRCH);
+	core_on_snapshot_return(&replica->core, has_forked);
+	if (!has_forked) {
 		snapshot_end_here(replica, result == 0);
 		return;
 	}
