@@ -17,7 +17,7 @@ noinst_HEADERS = include/corosync/ipc/cfg_wire.h include/corosync/ipc/cmap_wire.
 	include/corosync/ipc/wake.h
 noinst_HEADERS += include/corosync/ipc/quorum_wire.h include/corosync/ipc/votequorum_wire.h
 noinst_HEADERS += include/corosync/ipc/spin.h include/corosync/ipc/steady.h
-noinst_HEADERS += include/corosync/ipc/sam_wire.h
+noinst_HEADERS += include/corosync/ipc/sam_suspend.h include/corosync/ipc/sam_wire.h
 noinst_HEADERS += include/corosync/util/clock.h include/corosync/util/text.h \
 	include/corosync/util/proc.h \
 	include/corosync/util/cache.h include/corosync/util/integer.h include/corosync/util/units.h include/corosync/util/utf8.h

@@ -35,9 +35,8 @@ typedef int (*sam_hc_callback_t)(void);
 /* A health check must come at least each `time_interval` milliseconds; 0: only the end of the
  * process counts.  Once in a process.
  * CS_ERR_BAD_HANDLE: was called before.  CS_ERR_INVALID_PARAM: no such policy, or the interval is
- * negative.  With the flag QUORUM also the errors of connecting: CS_ERR_LIBRARY (there is no
- * daemon), CS_ERR_TRY_AGAIN, CS_ERR_ACCESS, CS_ERR_VERSION, CS_ERR_NO_MEMORY and
- * CS_ERR_NO_RESOURCES. */
+ * negative.  With the flag QUORUM also the errors of connecting: CS_ERR_ACCESS, CS_ERR_VERSION,
+ * CS_ERR_NO_MEMORY and CS_ERR_NO_RESOURCES.  The daemon may start later. */
 cs_error_t sam_initialize(int time_interval, sam_recovery_policy_t recovery_policy);
 /* End the supervision: the supervisor ends with the process, and starts no other, unless the
  * process must end because quorum was lost.  CS_ERR_BAD_HANDLE. */
@@ -47,7 +46,7 @@ cs_error_t sam_finalize(void);
  * instance, and later in each that replaces it.  The instances are numbered from 1.  Older handles
  * of the other libraries work in each of them.
  * CS_ERR_BAD_HANDLE: not initialized, or registered already.  CS_ERR_LIBRARY: no process could be
- * created, see errno.  With the flags QUORUM and CMAP also the errors of connecting. */
+ * created, see errno.  With the flag CMAP also the errors of connecting. */
 cs_error_t sam_register(unsigned int *instance_id);
 
 /* Begin or end the supervision by health checks.  With the flag QUORUM sam_start() waits until

@@ -11,6 +11,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <corosync/ipc/sam_suspend.h>
 #include "lib/client/client.h"
 #include "lib/sam/sam_private.h"
 
@@ -96,7 +97,7 @@ keys_wait(cs_error_t error)
 
 /* --- begin and end --- */
 
-/* Is there a daemon with this service? */
+/* Returns only the errors that waiting does not cure.  An absent daemon is an outage. */
 static cs_error_t
 daemon_look(void)
 {
@@ -105,7 +106,8 @@ daemon_look(void)
 
 	if (error == CS_OK)
 		(void) client_close(client);
-	return error;
+	sam.daemon_missed = error == CS_ERR_LIBRARY || error == CS_ERR_TRY_AGAIN;
+	return sam.daemon_missed ? CS_OK : error;
 }
 
 cs_error_t
@@ -264,6 +266,33 @@ sam_hc_callback_register(sam_hc_callback_t cb)
 		return sam_put(CS_ERR_INVALID_PARAM);
 	sam.callback = cb;
 	return sam_put(CS_OK);
+}
+
+/* This has its own lock, because the other one is held while sam_data_store() copies. */
+static void
+suspension_change(void (*change)(struct sam_suspension *suspension, uint64_t now_ns))
+{
+	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+
+	if (sam.pid == 0 || process_is_child())
+		return;
+	signals_defer();
+	(void) pthread_mutex_lock(&lock);
+	change(&sam.page->suspension, clock_now_ns());
+	(void) pthread_mutex_unlock(&lock);
+	signals_resume();
+}
+
+void
+corosync_sam_suspend(void)
+{
+	suspension_change(sam_suspension_begin);
+}
+
+void
+corosync_sam_resume(void)
+{
+	suspension_change(sam_suspension_end);
 }
 
 cs_error_t

@@ -70,6 +70,23 @@ callback_run(sam_hc_callback_t callback, const sigset_t *signals)
 	return result;
 }
 
+/* A failure does not count if the callback has spent most of its time in a suspension, because it
+ * has probably waited for the thread that is busy. */
+static bool
+callback_finds_failure(const struct sam *sam, sam_hc_callback_t callback, const sigset_t *signals)
+{
+	const struct sam_suspension *suspension = &sam->page->suspension;
+	const uint64_t begun_ns = clock_now_ns();
+	const uint64_t before_ns = sam_suspension_total(suspension, begun_ns);
+	uint64_t ended_ns;
+
+	if (callback_run(callback, signals) == 0)
+		return false;
+	ended_ns = clock_now_ns();
+	return sam_suspension_total(suspension, ended_ns) <= before_ns + (ended_ns - begun_ns) / 2;
+}
+
+/* After a suspension the program gets some time to make progress before the callback looks. */
 static void *
 check_run(void *argument)
 {
@@ -81,7 +98,10 @@ check_run(void *argument)
 	unsigned int count = 0;
 
 	do {
-		if (count++ % CHECKS_PER_INTERVAL == 0 && callback_run(callback, &signals) != 0) {
+		if (sam_suspension_lasts(&sam->page->suspension, clock_now_ns())) {
+			count = 1;
+		} else if (count++ % CHECKS_PER_INTERVAL == 0
+		    && callback_finds_failure(sam, callback, &signals)) {
 			const struct sam_message message = { .what = SAM_TELL_UNWELL };
 
 			(void) sam_message_send(&sam->channel, &message, -1, /* wait= */ true);

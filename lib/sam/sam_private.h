@@ -16,7 +16,7 @@
  *		sam_ping.c		when the daemon hangs
  *		sam_sentinel.c		signals that systemd sends to all processes
  *		sam_inherited.c		connections of the program
- *	In both: sam_messages.c, sam_data.c
+ *	In both: sam_messages.c, sam_data.c, sam_suspension.c
  *
  * The supervisor is the process that called sam_register(), and each instance is its child.  The
  * two share a page with the time of the last health check, so a health check is one write to
@@ -42,11 +42,19 @@
 /* A daemon that has not updated the keys after this time is not waited for until it answers. */
 #define SAM_SHOW_NS		UINT64_C(500000000)
 #define SAM_SIGNAL_COUNT	32	/* Real-time signals are not passed on. */
+#define SAM_SUSPENSION_MAX_NS	(600 * SEC_NS)
 
 enum sam_stage {
 	SAM_NEW, SAM_INITIALIZED, SAM_REGISTERED,
 	SAM_STARTING,			/* a thread is in sam_start() */
 	SAM_STARTED, SAM_FINALIZED
+};
+
+struct sam_suspension {			/* of the health check; zero in a new instance */
+	alignas(8) uint64_t offset_ns;	/* see sam_suspension.c */
+	uint64_t limit_ns;
+	uint64_t taken_ns;		/* the total that the supervisor has seen */
+	uint32_t open_count;		/* calls of corosync_sam_suspend() that have not ended */
 };
 
 struct sam_page {			/* shared by the supervisor and the instances; atomic */
@@ -60,6 +68,7 @@ struct sam_page {			/* shared by the supervisor and the instances; atomic */
 	uint32_t check_wanted;		/* the next health check must wake the supervisor */
 	uint32_t missed;		/* bit N: signal N came before the instance ran */
 	alignas(8) uint64_t noted_ns[SAM_SIGNAL_COUNT];	/* when the sentinel got each one */
+	struct sam_suspension suspension;
 };
 
 struct sam_data {			/* of the last sam_data_store() */
@@ -81,6 +90,7 @@ struct sam {
 	enum sam_stage stage;
 	uint64_t interval_ms;		/* 0: no limit */
 	uint32_t policy;
+	bool daemon_missed;		/* the program has started before the daemon */
 	int warn_signal;
 	sam_hc_callback_t callback;
 	struct sam_data data;
@@ -142,6 +152,17 @@ bool sam_data_copy(void *to, const void *from, size_t size);
 /* Replace the present data by that of `fd`; size 0: by nothing.  The caller closes `fd`.  0 or
  * -errno. */
 int sam_data_take(struct sam_data *data, int fd, size_t size);
+
+/* --- suspension of the health check --- */
+
+/* The process calls these two, one at a time. */
+void sam_suspension_begin(struct sam_suspension *suspension, uint64_t now_ns);
+void sam_suspension_end(struct sam_suspension *suspension, uint64_t now_ns);
+bool sam_suspension_lasts(const struct sam_suspension *suspension, uint64_t now_ns);
+/* The length of all suspensions of this instance. */
+uint64_t sam_suspension_total(const struct sam_suspension *suspension, uint64_t now_ns);
+/* For the supervisor: how much that total has grown since the last call. */
+uint64_t sam_suspension_take(struct sam_suspension *suspension, uint64_t now_ns);
 
 /* --- in the process --- */
 

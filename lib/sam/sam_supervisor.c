@@ -149,12 +149,20 @@ warn(struct supervisor *s, const char *why)
 		(void) kill(s->now.pid, SIGKILL);
 }
 
+static bool
+quorum_lacks(const struct supervisor *s)
+{
+	return s->daemon.needed && !sam_daemon_confirms_quorum(&s->daemon);
+}
+
 static void
 health_look(struct supervisor *s, uint64_t checked_ns, uint64_t now_ns)
 {
+	const uint64_t suspended_ns = sam_suspension_take(&s->sam->page->suspension, now_ns);
+
 	if (s->now.pid == 0 || s->watch.since_ns == 0 || s->marked)
 		return;
-	switch (sam_watch_step(&s->watch, checked_ns, now_ns)) {
+	switch (sam_watch_step(&s->watch, checked_ns, quorum_lacks(s) ? 0 : suspended_ns, now_ns)) {
 	case SAM_STEP_WARN:
 		warn(s, "no health check");
 		break;
@@ -171,12 +179,6 @@ health_look(struct supervisor *s, uint64_t checked_ns, uint64_t now_ns)
 }
 
 /* --- quorum --- */
-
-static bool
-quorum_lacks(const struct supervisor *s)
-{
-	return s->daemon.needed && !sam_daemon_confirms_quorum(&s->daemon);
-}
 
 static void
 quorum_look(struct supervisor *s)
@@ -473,6 +475,7 @@ instance_next(struct supervisor *s)
 	__atomic_store_n(&s->sam->page->signals, 0, __ATOMIC_SEQ_CST);
 	__atomic_store_n(&s->sam->page->missed, 0, __ATOMIC_SEQ_CST);
 	__atomic_store_n(&s->sam->page->ask, 0, __ATOMIC_SEQ_CST);
+	s->sam->page->suspension = (struct sam_suspension) {};
 	sam_report_announce(s);
 	if (s->spare.pid != 0 && sam_instance_go(&s->spare, number) == 0) {
 		s->now = s->spare;
@@ -571,6 +574,7 @@ sam_supervise(struct sam *sam, unsigned int *ret_instance)
 	memset(s, 0, sizeof *s);
 	s->sam = sam;
 	s->daemon.needed = (sam->policy & SAM_RECOVERY_POLICY_QUORUM) != 0;
+	s->daemon.outage = sam->daemon_missed;
 	r = sam_signals_begin(&s->signals);
 	if (r < 0)
 		return r;

@@ -70,6 +70,7 @@ uint64_t sam_sentinel_deadline(const struct sam_sentinel *sentinel);
 struct sam_watch {
 	uint64_t interval_ns;		/* 0: health checks do not count */
 	uint64_t since_ns;		/* last health check, or the begin; 0: not watched */
+	uint64_t suspended_ns;		/* time since then that does not count */
 	uint64_t warned_ns;		/* 0: no warning, or a health check has come since */
 	uint64_t signalled_ns;		/* the last warning, whatever came since; 0: none */
 	bool doomed;			/* it must end, whatever health checks come */
@@ -84,8 +85,10 @@ void sam_watch_end(struct sam_watch *watch);
 void sam_watch_doom(struct sam_watch *watch, uint64_t now_ns);
 /* The supervisor and the process were stopped until now.  That time does not count. */
 void sam_watch_resume(struct sam_watch *watch, uint64_t now_ns);
-/* Returns the next step.  `checked_ns` comes from the process, and was read before `now_ns`. */
-enum sam_step sam_watch_step(struct sam_watch *watch, uint64_t checked_ns, uint64_t now_ns);
+/* Returns the next step.  `checked_ns` comes from the process, and was read before `now_ns`.
+ * `suspended_ns` is the time since the last step in which the health check was suspended. */
+enum sam_step sam_watch_step(struct sam_watch *watch, uint64_t checked_ns, uint64_t suspended_ns,
+    uint64_t now_ns);
 uint64_t sam_watch_deadline(const struct sam_watch *watch);
 /* How long to wait before the next instance starts.  `quick_count` instances in a row have failed
  * soon, and the last one has lived for `lived_ns`. */

@@ -7,7 +7,7 @@
 declare -A supervisor
 restart=2 quorum_quit=9 quorum_restart=10 quorum_restart_cmap=26
 
-pair_begin()
+pair_prepare()
 {
 	cluster_begin 2
 	ulimit -c 0
@@ -15,6 +15,11 @@ pair_begin()
 	cmapctl=$(program corosync-cmapctl) || exit 1
 	quorumtool=$(program corosync-quorumtool) || exit 1
 	conf_extra=$'quorum {\n\tprovider: corosync_votequorum\n}'
+}
+
+pair_begin()
+{
+	pair_prepare
 	daemon_start 1
 	daemon_start 2
 	ok "the pair has quorum" until_true 20 quorum_is Yes || finish

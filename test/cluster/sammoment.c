@@ -14,8 +14,12 @@
  *	finalizes	its handler of SIGTERM calls sam_finalize(), and returns
  *	lingers		after SIGTERM it works for 0.2 s, and then needs the daemon once more
  *	forks		the first instance has a child
+ *	late		it connects only after sam_start()
+ *	suspends	it has an interval, suspends its health check, and survives SIGTERM
+ *	suspends_late	the same, but it suspends only after the warning
  *
- * It prints "WORD PID" with the words instance, gate, started, child, finalized and served.
+ * It prints "WORD PID" with the words instance, gate, started, child, finalized, suspended and
+ * served.
  */
 #include <poll.h>
 #include <signal.h>
@@ -25,11 +29,13 @@
 #include <unistd.h>
 
 #include <corosync/cpg.h>
+#include <corosync/ipc/sam_suspend.h>
 #include <corosync/sam.h>
 
 #define LIFE_S		3600
 #define GATE_LOOK_US	50000
 #define LINGER_US	200000
+#define INTERVAL_MS	1000
 
 static const char *habit;
 static volatile sig_atomic_t finalized, warned;
@@ -49,7 +55,7 @@ say(const char *word)
 static void
 on_term(int)
 {
-	warned = habit_is("lingers");
+	warned = !habit_is("finalizes");
 	finalized = !warned && sam_finalize() == CS_OK;
 }
 
@@ -95,6 +101,17 @@ linger(cpg_handle_t handle)
 	exit(0);
 }
 
+[[noreturn]] static void
+suspend(void)
+{
+	while (habit_is("suspends_late") && !warned)
+		(void) usleep(GATE_LOOK_US);
+	corosync_sam_suspend();
+	say("suspended");
+	for (;;)
+		(void) pause();
+}
+
 static void
 serve(cpg_handle_t handle)
 {
@@ -116,31 +133,38 @@ main(int argc, char **argv)
 {
 	unsigned int instance;
 	cpg_handle_t handle = 0;
+	bool suspends;
 
 	if (argc < 3 || argc > 4)
 		return 2;
 	habit = argv[2];
+	suspends = habit_is("suspends") || habit_is("suspends_late");
 	(void) setvbuf(stdout, nullptr, _IOLBF, 0);
 	if (habit_is("inherits"))
 		handle = connect_or_exit();
-	if (sam_initialize(0, (sam_recovery_policy_t) strtol(argv[1], nullptr, 10)) != CS_OK
+	if (sam_initialize(suspends ? INTERVAL_MS : 0,
+	    (sam_recovery_policy_t) strtol(argv[1], nullptr, 10)) != CS_OK
 	    || sam_register(&instance) != CS_OK)
 		return 2;
 	(void) alarm(LIFE_S);
 	say("instance");
-	if (!habit_is("inherits"))
+	if (!habit_is("inherits") && !habit_is("late"))
 		handle = connect_or_exit();
-	if (cpg_dispatch(handle, CS_DISPATCH_ALL) != CS_OK)
+	if (!habit_is("late") && cpg_dispatch(handle, CS_DISPATCH_ALL) != CS_OK)
 		return 1;
 	if (instance == 1)
 		first_instance_prepare(argv[3]);
 	if (habit_is("broken"))
 		return 7;
-	if (habit_is("finalizes") || habit_is("lingers"))
+	if (habit_is("finalizes") || habit_is("lingers") || suspends)
 		(void) signal(SIGTERM, on_term);
 	if (sam_start() != CS_OK)
 		return 2;
 	say("started");
+	if (suspends)
+		suspend();
+	while (habit_is("late"))
+		(void) pause();
 	serve(handle);
 	if (habit_is("stops"))
 		(void) sam_stop();

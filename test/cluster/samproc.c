@@ -105,12 +105,6 @@ serve(void)
 	}
 }
 
-static bool
-needs_patience(cs_error_t error)
-{
-	return error == CS_ERR_TRY_AGAIN || error == CS_ERR_LIBRARY;
-}
-
 int
 main(int argc, char **argv)
 {
@@ -128,9 +122,8 @@ main(int argc, char **argv)
 		(void) usleep(1000 * TURN_MS);
 		tries--;
 	}
-	while (needs_patience(error = sam_initialize((int) strtol(argv[1], nullptr, 10),
-	    (sam_recovery_policy_t) strtol(argv[2], nullptr, 10))) && tries-- > 0)
-		(void) usleep(1000 * TURN_MS);
+	error = sam_initialize((int) strtol(argv[1], nullptr, 10),
+	    (sam_recovery_policy_t) strtol(argv[2], nullptr, 10));
 	if (error == CS_OK)
 		error = sam_register(&instance);
 	if (error != CS_OK) {

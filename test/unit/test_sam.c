@@ -194,7 +194,6 @@ program_order(void)
 		EXPECT(sam_initialize(0, (sam_recovery_policy_t) wrong[i])
 		    == CS_ERR_INVALID_PARAM);
 	EXPECT(sam_initialize(-1, SAM_RECOVERY_POLICY_QUIT) == CS_ERR_INVALID_PARAM);
-	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUORUM_QUIT) == CS_ERR_LIBRARY);
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUIT) == CS_OK);
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUIT) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_start() == CS_ERR_BAD_HANDLE);
@@ -235,11 +234,11 @@ program_no_daemon(void)
 {
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUIT | SAM_RECOVERY_POLICY_CMAP) == CS_OK);
 	EXPECT(sam_mark_failed() == CS_ERR_BAD_HANDLE);
-	EXPECT(sam_register(nullptr) == CS_ERR_LIBRARY);
+	EXPECT(sam_register(nullptr) == CS_OK);
 	_exit(6);
 }
 
-START_TEST(cmap_needs_a_daemon)
+START_TEST(cmap_starts_before_the_daemon)
 {
 	ck_assert_int_eq(run(program_no_daemon), 6);
 }
@@ -770,7 +769,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, setup, nullptr);
 	tcase_set_timeout(tcase, 30);
 	tcase_add_test(tcase, order);
-	tcase_add_test(tcase, cmap_needs_a_daemon);
+	tcase_add_test(tcase, cmap_starts_before_the_daemon);
 	tcase_add_test(tcase, crash_is_replaced);
 	tcase_add_test(tcase, exit_is_replaced);
 	tcase_add_test(tcase, restarts_slow_down);
