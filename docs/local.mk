@@ -7,7 +7,9 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/changing-a-cluster.md \
 	docs/concepts.md \
 	docs/deploying.md \
+	docs/developers/components.md \
 	docs/developers/debugging-an-engine.md \
+	docs/developers/design.md \
 	docs/developers/formats.md \
 	docs/developers/record.md \
 	docs/diagnosis.md \
@@ -40,6 +42,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	examples/broker/README.md \
 	examples/savings/README.md \
 	exec/engines/votequorum/PROTOCOL.md \
+	exec/totem/BYPASS.md \
 	exec/totem/PROTOCOL.md \
 	lib/replica/PROTOCOL.md \
 	test/KNOWN-FAILURES.md \
