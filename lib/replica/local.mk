@@ -13,6 +13,7 @@ libreplicaparts_la_SOURCES = lib/replica/core/answers.c lib/replica/core/backlog
 	lib/replica/core/skip.c lib/replica/core/state.h lib/replica/core/status.c \
 	lib/replica/core/stored.c lib/replica/core/stored.h lib/replica/core/suspect.c \
 	lib/replica/core/suspect.h lib/replica/core/view.c lib/replica/core/voters.c \
+	lib/replica/core/waiting.c \
 	lib/replica/core/wire.h lib/replica/disk/directory.c lib/replica/disk/directory.h \
 	lib/replica/disk/journal.c lib/replica/disk/journal.h lib/replica/disk/load.c \
 	lib/replica/disk/mend.c lib/replica/disk/process.c lib/replica/disk/process.h \
