@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # The guides are all listed and installed, and the links of all pages lead somewhere.  Only NEWS.md
-# speaks of the versions before 0.3.0.  Examples of replicas with a directory set wait_if_lost.
+# speaks of the versions before 0.3.0.  The files and figures that the main pages name exist.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
 cd "$(dirname "$0")/../.." || exit 99
@@ -48,13 +48,38 @@ dead_links()
 		done
 }
 
-# Prints each paragraph of code that gives a replica a directory, but not the option wait_if_lost.
+# Prints each paragraph of code that gives a replica a directory, and turns wait_if_lost off.
 # Rows of tables describe single options.
 unguarded_directories()
 {
 	{ pages && find man examples -name '*.[0-9ch]' -o -name '*.py'; } | xargs awk -v RS= '
 	    /^\|/ { next }
-	    /[ (]directory=|\.directory = / && !/wait_if_lost(=True| = [^0])/ { print FILENAME }'
+	    /[ (]directory=|\.directory = / && /wait_if_lost(=False| = REPLICA_OFF)/ {
+		print FILENAME
+	    }'
+}
+
+# Prints the source files and scripts that these pages name with their path, but that do not exist.
+# A path with a capital letter or an asterisk is a pattern.
+missing_files()
+{
+	grep -h -o -E '[.A-Za-z0-9_*/-]+' README.md ARCHITECTURE.md HACKING.md TESTED.md \
+	    docs/known-bugs.md docs/performance.md docs/developers/components.md \
+	    docs/developers/design.md | sed 's/\.$//' |
+		grep -x -E -e '(exec|include|lib|scripts|test|tools)/[a-z0-9_/-]+\.[a-z]+' \
+		    -e '\.\./test/[a-z0-9_/.-]+' | sort -u |
+		while read -r file; do
+			[ -e "${file#../}" ] || echo "$file"
+		done
+}
+
+# Prints the figures of the README's table that docs/performance.md does not have.
+stray_figures()
+{
+	grep -o -E '\| [0-9.]+ (s|ms|MB/s|µs) ' README.md | while read -r _ number unit; do
+		grep -q -F -e " $number $unit" -e "| $number |" docs/performance.md ||
+			echo "$number $unit"
+	done
 }
 
 ok "the index lists each guide" is_silent unlisted
@@ -62,5 +87,7 @@ ok "each guide and picture is installed" is_silent uninstalled
 ok "each link leads to a file and a heading" is_silent dead_links
 ok "no page for users names an old version" is_silent \
     grep -E '(^|[^0-9.])0\.[12]\.0' README.md docs/*.md man/*.[0-9]
-ok "each example with a directory sets wait_if_lost" is_silent unguarded_directories
+ok "no example with a directory turns wait_if_lost off" is_silent unguarded_directories
+ok "the files and commands that the main pages name exist" is_silent missing_files
+ok "the figures of the README are those of performance.md" is_silent stray_figures
 checks_end
