@@ -23,3 +23,4 @@ include man/replica.mk
 dist_man_MANS += man/corosync-keygen.8
 include man/fplay.mk
 include man/top.mk
+include man/setup.mk

@@ -27,14 +27,20 @@ def parse(*words):
 
 
 class Checks(unittest.TestCase):
-    def test_the_manual_has_the_same_table(self):
-        page = (TOP / "man/corosync-setup.8").read_text().replace("\\-", "-")
-        rows = re.findall(r"^(\S+)\t(\w+)\tT\{\n(.*?)\nT\}$", page, re.M | re.S)
+    def test_the_manual_has_the_same_list(self):
+        page = (TOP / "man/corosync-setup-checks.7").read_text().replace("\\-", "-")
+        rows = re.findall(r"^\.TP\n\\fB(\S+)\\fR \((final; )?(.*)\)\n(.*)$", page, re.M)
         self.assertCountEqual(rows, [
-            (str(check), "yes" if check.is_overridable else "no", "%s\n(%s)" % (
-                check.refuses,
-                "all" if check.commands == ALL else ", ".join(sorted(check.commands))))
+            (str(check), "" if check.is_overridable else "final; ",
+             "all" if check.commands == ALL else ", ".join(sorted(check.commands)), check.refuses)
             for check in Check])
+
+    def test_each_command_has_a_page(self):
+        installed = (TOP / "man/setup.mk").read_text().split()
+        for command in ALL | {"status"}:
+            path = f"man/corosync-setup-{command}.8"
+            self.assertIn(path, installed)
+            self.assertTrue((TOP / path).exists(), path)
 
     def test_the_code_makes_each_check(self):
         used = {name for text in SOURCES.values() for name in re.findall(r"\bCheck\.(\w+)", text)}

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The checks that can refuse a command.  corosync-setup(8) has the same table.
+"""The checks that can refuse a command.  corosync-setup-checks(7) has the same list.
 
 Scripts pass the names to --accept, so a released name never changes.
 """
@@ -114,7 +114,7 @@ class Check(Enum):
     CONCURRENT_COMMAND = FINAL, ALL, "Another command is at work on a host."
     PROXMOX = FINAL, ALL - {"switch", "witness"}, "A host is a node of Proxmox."
     OLD_VERSION = FINAL, ALL, (
-        "A host runs or has a version before 0.6.0, unless upgrade finds all nodes stopped.")
+        "A host is too old for a rolling upgrade, and upgrade has not found all nodes stopped.")
     SHARED_MACHINE = FINAL, ALL - {"init", "switch"}, "Two nodes share a machine."
     NO_NODE_LIST = FINAL, {"add", "device", "link", "remove", "switch", "witness"}, (
         "The cluster has no node list.")
