@@ -13,7 +13,9 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/developers/formats.md \
 	docs/developers/record.md \
 	docs/diagnosis.md \
+	docs/differences.md \
 	docs/failure-detection.md \
+	docs/fence.svg \
 	docs/fencing.md \
 	docs/first-program.md \
 	docs/from-the-distribution.md \
@@ -25,6 +27,8 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/monitoring.md \
 	docs/operations.md \
 	docs/overview.svg \
+	docs/packages.md \
+	docs/partition.svg \
 	docs/performance.md \
 	docs/proxmox.md \
 	docs/python.md \
@@ -32,6 +36,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/replicas-in-operation.md \
 	docs/replicated-program.md \
 	docs/requirements.md \
+	docs/ring.svg \
 	docs/service-engine.md \
 	docs/short-failover.md \
 	docs/throughput.svg \

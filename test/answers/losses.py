@@ -43,8 +43,7 @@ def terms(what: str, field: str, our: str) -> tuple[str, ...]:
 def rows_read(path: str) -> list[str]:
     """Returns the rows of the differences whose third cell says what to do."""
     with open(path) as file:
-        section = file.read().partition("\n## Differences\n")[2].partition("\n## ")[0]
-    return re.findall(r"(?m)^\|[^|\n]+\|[^|\n]+\| \w[^|\n]*\|$", section)
+        return re.findall(r"(?m)^\|[^|\n]+\|[^|\n]+\| \w[^|\n]*\|$", file.read())
 
 
 def row_has(row: str, term: str) -> bool:

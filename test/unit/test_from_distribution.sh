@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Tests that the keys that docs/from-the-distribution.md calls without effect are those that the
+# Tests that the keys that docs/differences.md calls without effect are those that the
 # daemon calls so.  Run it in the build tree.
-page=${srcdir:-.}/docs/from-the-distribution.md
+page=${srcdir:-.}/docs/differences.md
 . "$(dirname "$0")/../support/check.sh"
 built corosync
 work=$(mktemp -d) || exit 99
