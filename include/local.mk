@@ -12,7 +12,7 @@ engineincludedir = $(includedir)/corosync/engine
 engineinclude_HEADERS = include/corosync/engine/engine.h include/corosync/engine/store.h
 noinst_HEADERS = include/corosync/ipc/cfg_wire.h include/corosync/ipc/cmap_wire.h \
 	include/corosync/ipc/cpg_wire.h include/corosync/ipc/link.h include/corosync/ipc/ring.h \
-	include/corosync/ipc/socket_file.h \
+	include/corosync/ipc/socket_file.h include/corosync/ipc/instance_pin.h \
 	include/corosync/ipc/futex.h include/corosync/ipc/memory.h \
 	include/corosync/ipc/wake.h
 noinst_HEADERS += include/corosync/ipc/quorum_wire.h include/corosync/ipc/votequorum_wire.h

@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <corosync/ipc/instance_pin.h>
 #include <corosync/ipc/link.h>
 #include <corosync/ipc/memory.h>
 #include <corosync/ipc/socket_file.h>
@@ -212,9 +213,6 @@ socket_connect(int fd, const char *service, const char *instance)
 int
 connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd, int *ret_fd)
 {
-	/* secure_getenv() ignores the environment of a program that has more rights than its
-	 * user. */
-	const char *instance = secure_getenv("COROSYNC_INSTANCE");
 	int fd, r;
 
 	client_lock();		/* against a fork() before `*ret_fd` is set */
@@ -224,7 +222,7 @@ connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd,
 	client_unlock();
 	if (r < 0)
 		return r;
-	r = socket_connect(fd, service, instance != nullptr ? instance : "");
+	r = socket_connect(fd, service, corosync_instance_name());
 	if (r == 0)
 		r = peer_is_trusted(fd) ? hello_send(fd, hello, memory_fd) : -EACCES;
 	if (r < 0)

@@ -28,6 +28,7 @@ libcorosync_replica_la_SOURCES = lib/replica/driver/bindings.c \
 	lib/replica/driver/notes.c lib/replica/driver/operator.c \
 	lib/replica/driver/reentry.c lib/replica/driver/replica.c lib/replica/driver/shell.h \
 	lib/replica/driver/snapshot.c lib/replica/driver/unfinished.c
+libcorosync_replica_la_SOURCES += lib/replica/driver/instance.c lib/replica/driver/instance.h
 # The cleanup handlers must also run when a callback throws an exception of C++.
 libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -fexceptions
 # Threads of the library may outlive a handle, so it is never unloaded.

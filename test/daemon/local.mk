@@ -35,7 +35,8 @@ test_daemon_test_libcpg_LDADD = libcpg.la $(client_test_libs)
 test_daemon_test_libquorum_LDADD = libquorum.la libquorumdaemon.la $(client_test_libs)
 
 # The server with the common part of the libraries.
-ipc_test_libs = libipctoy.la libclient.la libipc.la libcore.la $(QB_LIBS) $(CHECK_LIBS) -lpthread
+ipc_test_libs = libipctoy.la libclient.la libipc.la libcore.la libcorosync_common.la $(QB_LIBS) \
+	$(CHECK_LIBS) -lpthread
 test_daemon_test_ipc_LDADD = $(ipc_test_libs)
 test_daemon_test_ipc_batch_LDADD = $(ipc_test_libs)
 test_daemon_test_ipc_hostile_LDADD = $(ipc_test_libs)

@@ -12,6 +12,7 @@
 
 #include "lib/client/descriptors.h"
 #include "lib/replica/core/operator.h"
+#include "lib/replica/driver/instance.h"
 #include "lib/replica/driver/shell.h"
 
 #define RECONNECT_MS	100
@@ -227,7 +228,7 @@ operator_start(struct replica *replica)
 	memcpy(operator->group.value, OPERATOR_GROUP_PREFIX, sizeof OPERATOR_GROUP_PREFIX - 1);
 	operator->stop_fd = descriptor_lift(eventfd(0, EFD_CLOEXEC));
 	if (operator->stop_fd >= 0 && getrandom(&operator->answers.id, sizeof(uint64_t), 0) > 0
-	    && process_thread_start(operator_run, operator))
+	    && instance_thread_start(operator_run, operator))
 		return operator;
 	operator_free(operator);
 	return nullptr;

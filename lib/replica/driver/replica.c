@@ -14,6 +14,7 @@
 #include "lib/client/client.h"
 #include "lib/client/descriptors.h"
 #include "lib/replica/core/operator.h"
+#include "lib/replica/driver/instance.h"
 #include "lib/replica/driver/shell.h"
 
 #define LEASE_MS_DEFAULT	1000u
@@ -212,7 +213,7 @@ replica_start(replica_handle_t *handle, const char *name, const replica_callback
 	(void) pthread_mutex_unlock(&replica->lock);
 	replica->thread_runs = true;
 	replica->operator = operator_start(replica);
-	if (replica->operator != nullptr && process_thread_start(connection_run, replica))
+	if (replica->operator != nullptr && instance_thread_start(connection_run, replica))
 		return CS_OK;
 	(void) __atomic_sub_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 	replica->thread_runs = false;
