@@ -7,7 +7,9 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import inspect
+import logging
 import os
+import traceback
 import weakref
 from collections.abc import Callable
 from types import AsyncGeneratorType, CoroutineType, GeneratorType
@@ -19,7 +21,7 @@ from .errors import CS_ERR_FAILED_OPERATION, CS_OK
 _TEXT_LENGTH_MAX = 200
 _UNCUT_LENGTH = 45      # The library's reason has room for this many characters of a clause.
 _REPORT_BYTES = 1024    # A pipe transfers a report of this size in one piece.
-_WARNED = ("changed", "snapshot", "digest")     # The replica stays ready after these have failed.
+_WARNED = ("changed", "snapshot", "digest", "work")     # The replica stays ready if these fail.
 
 
 def callback_check(name: str, callback: object) -> None:
@@ -44,6 +46,14 @@ def deferred_refuse(name: str, result: object) -> None:
     async_refuse(name, result)
     if isinstance(result, GeneratorType):
         raise TypeError(f"{name}() must not be a generator")
+
+
+def exception_log(message: str, what: str, failure: BaseException) -> None:
+    """A log handler that raises must not keep a callback from returning its failure."""
+    try:
+        logging.getLogger("corosync").error(message, what, exc_info=failure)
+    except Exception:
+        traceback.print_exc()
 
 
 def text_of(failure: BaseException, convert: Callable[[object], str]) -> str:
@@ -116,7 +126,11 @@ class Faults:
 
     def stop(self, name: str) -> bool:
         """Stop for that failure, without a release of the lead.  False: it is closed."""
-        return self._hook_call("stop", f"The callback {self._clauses[name]}.")
+        return self.stop_with(f"The callback {self._clauses[name]}.")
+
+    def stop_with(self, reason: str) -> bool:
+        """Do the same for a reason that is no failure of a callback."""
+        return self._hook_call("stop", reason)
 
     def reason_complete(self, reason: str) -> str:
         """Append the failures that the library's reason does not name."""
@@ -130,8 +144,13 @@ class Faults:
             self._clauses[name] = f"{name} has raised {description}"
         elif self._clauses.pop(name, None) is None:
             return
-        text = ". Its callback ".join(filter(None, map(self._clauses.get, _WARNED)))
-        self._hook_call("warn", f"its callback {text}." if text else None)
+        shown = None
+        while (text := self._warning()) != shown:   # Another thread may change it meanwhile.
+            self._hook_call("warn", f"its callback {text}." if text else None)
+            shown = text
+
+    def _warning(self) -> str:
+        return ". Its callback ".join(filter(None, map(self._clauses.get, _WARNED)))
 
     def _hook_call(self, name: str, text: str | None) -> bool:
         hook = getattr(_native.replica_hooks, name)

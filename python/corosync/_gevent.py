@@ -10,6 +10,8 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable
 
+SIGNAL_EXCEPTIONS = (KeyboardInterrupt, SystemExit)
+
 
 def has_patched_threads() -> bool:
     """Return whether `threading` starts greenlets."""
@@ -26,5 +28,5 @@ def run(function: Callable[[], object]) -> None:
     """Be the body of a thread, which would swallow the exception of a signal handler."""
     try:
         function()
-    except (KeyboardInterrupt, SystemExit) as stop:
+    except SIGNAL_EXCEPTIONS as stop:
         sys.modules["gevent"].get_hub().handle_system_error(type(stop), stop)

@@ -11,23 +11,22 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import ctypes
-import hashlib
 import itertools
 import logging
 import math
 import os
 import re
-import signal
 import threading
 import time
-import traceback
 from collections.abc import Callable
-from typing import Any, NamedTuple
+from typing import Any
 
 from . import _native
-from ._faults import Faults, async_refuse, callback_check, deferred_refuse, text_of
+from ._faults import Faults, async_refuse, deferred_refuse, exception_log, text_of
 from ._loops import call_in, settle
 from ._owner import Owner
+from ._program import Program
+from ._snapshots import Snapshots
 from ._status import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
 from ._status import status_from
 from .errors import CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM, CS_ERR_TIMEOUT
@@ -40,6 +39,7 @@ from .group import name_from_bytes, name_to_bytes
 NAME_BYTES_MAX = 120
 COMMAND_BYTES_MAX = 1_000_000
 CLOSE_TIME = 30.0
+CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout
 HANG_TIME = 10.0
 WATCH_PAUSE = 0.1       # between two looks for a skip or for the end
 
@@ -51,59 +51,9 @@ _NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
 _ALARM = re.compile("LOST|hangs|rival|copies")
 _STAYS = (ReplicaCause.COMMAND, ReplicaCause.CONFLICT)      # An operator needs the program.
 
-Data = bytes | bytearray | memoryview
-Directory = str | bytes | os.PathLike[str] | os.PathLike[bytes]
 Waiter = concurrent.futures.Future[Any] | asyncio.Future[Any]
 
 log = logging.getLogger("corosync")
-
-
-def to_bytes(data: Data, what: str = "a command") -> bytes:
-    """Return the bytes of a buffer.  `bytes()` alone would also accept a number."""
-    try:
-        return data if isinstance(data, bytes) else bytes(memoryview(data))
-    except TypeError:
-        advice = "; call its encode()" if hasattr(data, "encode") else ""
-        raise TypeError(f"{what} must be bytes, not {type(data).__name__}{advice}") from None
-
-
-def _result_bytes(name: str, result: Data) -> bytes:
-    deferred_refuse(name, result)
-    return to_bytes(result, f"the result of {name}()")
-
-
-def _exception_log(message: str, what: str) -> None:
-    """A log handler that raises must not keep a callback from returning its failure."""
-    try:
-        log.exception(message, what)
-    except Exception:
-        traceback.print_exc()
-
-
-class Program(NamedTuple):
-    """The callbacks and the options of the program."""
-
-    apply: Callable[[bytes], object]
-    snapshot: Callable[[], Data]
-    restore: Callable[[bytes], object]
-    changed: Callable[[ReplicaStatus], object] | None
-    replicas: int | None
-    lease: float
-    fork: bool
-    restart: bool
-    directory: Directory | None
-    version: int
-    digest: Callable[[], Data] | None
-    wait_if_lost: bool
-
-    def checked(self) -> Program:
-        """Return the program, or raise `TypeError` for a callback that could never run."""
-        for name in ("apply", "snapshot", "restore"):
-            if not callable(callback := getattr(self, name)):
-                raise TypeError(f"{name} must be a function, not {type(callback).__name__}")
-        for name in ("apply", "snapshot", "restore", "changed", "digest"):
-            callback_check(name, getattr(self, name))
-        return self
 
 
 class Machine:
@@ -125,10 +75,12 @@ class Machine:
         """The SystemExit or KeyboardInterrupt of a callback, which an event loop passes on."""
         self._failure_is_logged = False
         self._halt: BaseException | None = None     # It has stopped the replica for good.
-        self._snapshot_failure: BaseException | None = None
+        self._snapshots = Snapshots(self)
         self._release_time = 0.0        # Until then the work of a failed leader may go on.
         self.owner = Owner(self.what)
         self.program = program
+        self.watcher: Callable[[], object] | None = None
+        """It is called when the lead may have changed."""
         self.notice_is_owed = False
         """The last call of changed() has reported that this replica leads."""
         self.stepped_down = threading.Event()
@@ -142,13 +94,13 @@ class Machine:
         self._result: object = None
         self._stranger: tuple[int, int] = (0, 0)
         self._handle = _native.Handle()
-        self._faults = Faults(self._handle, bool(program.fork))
+        self.faults = Faults(self._handle, bool(program.fork))
         self._callbacks = _native.ReplicaCallbacks(
-            _native.ReplicaApply(self._apply), _native.ReplicaSnapshot(self._snapshot),
+            _native.ReplicaApply(self._apply), _native.ReplicaSnapshot(self._snapshots.snapshot),
             _native.ReplicaRestore(self._restore), _native.ReplicaDone(self._done),
             _native.ReplicaChanged(self._changed))
         self._options = self._options_from(program)
-        self.descriptors = (self._initialize(raw), *self._faults.descriptors)
+        self.descriptors = (self._initialize(raw), *self.faults.descriptors)
         """Call `dispatch()` when one of them is readable."""
         if self.status().cause == ReplicaCause.DISK:
             error = self.stopped()
@@ -164,7 +116,7 @@ class Machine:
         elif directory is not None and (not directory or b"\0" in directory):
             fault = "the directory must not be empty or contain a zero byte"
         else:
-            digest = () if program.digest is None else (self._digest,)
+            digest = () if program.digest is None else (self._snapshots.digest,)
             return _native.ReplicaOptions(
                 program.replicas or 0, round(program.lease * 1000), bool(program.restart),
                 bool(program.wait_if_lost), directory=directory, version=program.version,
@@ -225,7 +177,7 @@ class Machine:
             return False
         if self.awaits_skip and self._cause() != ReplicaCause.COMMAND:
             self._failure_forget()
-        self._faults.reports_read()
+        self.faults.reports_read()
         code = _native.replica_quick.dispatch(self._handle, _native.DISPATCH_ALL)
         self.awaits_skip = self._seen[1] == ReplicaCause.COMMAND
         return (code == CS_OK or self.awaits_skip) and not self.closed
@@ -267,6 +219,14 @@ class Machine:
         code = _native.replica_quick.leading_term(self._handle, term)
         has_ended = self.closed or self._halt is not None
         return term.value if code == CS_OK and term.value != 0 and not has_ended else None
+
+    def lease_left(self) -> tuple[int | None, float]:
+        """Return the own term and the seconds until it ends, or (None, 0)."""
+        status = self._status_if_open()
+        has_failed = self._halt is not None or self.failure is not None
+        if status is None or status.leader_until == 0 or has_failed:
+            return None, 0.0
+        return status.term, status.leader_until - time.monotonic()
 
     def resign(self) -> None:
         """See replica_resign(3)."""
@@ -340,14 +300,28 @@ class Machine:
         """Return the exception for the use of a replica that has stopped."""
         error = ReplicaStoppedError(self.what, CS_ERR_FAILED_OPERATION,
                                     f"{ReplicaStoppedError.reason}: {self._reason()}")
-        error.__cause__ = self.failure or self._halt or self._snapshot_failure
+        error.__cause__ = self.failure or self._halt or self._snapshots.failure
         return error
+
+    def exit_note(self, failure: BaseException) -> None:
+        """Keep the failure of a callback if it asks the program to exit."""
+        if isinstance(failure, (KeyboardInterrupt, SystemExit)):
+            self.exit_request = failure
+
+    def stop(self, name: str, failure: BaseException) -> None:
+        """Stop for good.  The program may still work as the leader, so the lead is not released."""
+        self.exit_note(failure)
+        self.faults.note_fatal(name, failure)
+        if self._halt is None:
+            self._halt = failure
+        if self.faults.stop(name):
+            self._release_time = 0.0
 
     def _status_from(self, native: Any) -> ReplicaStatus:
         """Add what only this package knows."""
         if native.state == ReplicaState.STOPPED and not self.owner.is_parent():
-            self._faults.reports_read()     # The first snapshot may have failed in a child.
-        return status_from(native, self._faults.reason_complete(
+            self.faults.reports_read()     # The first snapshot may have failed in a child.
+        return status_from(native, self.faults.reason_complete(
             native.reason.decode(errors="replace")))
 
     def _status_if_open(self) -> ReplicaStatus | None:
@@ -385,24 +359,11 @@ class Machine:
         if self._halt is None:
             self._failure_log()
             self.failure = None
-            self._faults.note("apply", None)
-
-    def _exit_note(self, failure: BaseException) -> None:
-        if isinstance(failure, (KeyboardInterrupt, SystemExit)):
-            self.exit_request = failure
+            self.faults.note("apply", None)
 
     def _state_fail(self, failure: BaseException) -> None:
         self.failure, self._failure_is_logged = failure, False
-        self._exit_note(failure)
-
-    def _stop(self, name: str, failure: BaseException) -> None:
-        """Stop for good.  The program may still work as the leader, so the lead is not released."""
-        self._exit_note(failure)
-        self._faults.note_fatal(name, failure)
-        if self._halt is None:
-            self._halt = failure
-        if self._faults.stop(name):
-            self._release_time = 0.0
+        self.exit_note(failure)
 
     def _release_prevent(self, longest: float) -> float:
         """Keep a failed leader's lease from ending early, and return the seconds of the wait.
@@ -411,7 +372,7 @@ class Machine:
         wait would exceed `longest`, the replica is stopped instead.
         """
         rest = self._release_time - time.monotonic()
-        if rest <= 0 or (rest > longest and self._faults.stop("changed")):
+        if rest <= 0 or (rest > longest and self.faults.stop("changed")):
             return 0.0
         time.sleep(rest)
         return rest
@@ -428,7 +389,7 @@ class Machine:
                 return 0
             except BaseException as failure:
                 self._state_fail(failure)
-                self._faults.note("apply", failure)
+                self.faults.note("apply", failure)
                 return -1
 
     def _restore(self, _context: int, data: int, length: int) -> int:
@@ -440,55 +401,12 @@ class Machine:
             except BaseException as failure:
                 self._failure_log()
                 self._state_fail(failure)
-                self._faults.note_fatal("restore", failure)
-                self._faults.stop("restore")
+                self.faults.note_fatal("restore", failure)
+                self.faults.stop("restore")
                 return -1
             if self.failure is not None:
                 self._failure_forget()
             return 0
-
-    def _snapshot(self, _context: int, descriptor: int) -> int:
-        is_child = False
-        failure: BaseException | None = None
-        try:
-            with self.lock:
-                if self.program.fork and (child := os.fork()) != 0:
-                    return child
-                is_child = self.program.fork
-                # A signal to the whole service must not run the program's handlers in the child.
-                for number in signal.valid_signals() if is_child else set():
-                    if callable(signal.getsignal(number)):
-                        signal.signal(number, signal.SIG_IGN)
-                state = _result_bytes("snapshot", self.program.snapshot())
-            with open(descriptor, "wb", closefd=False) as file:
-                file.write(state)
-        except BaseException as caught:
-            failure = caught
-            self._exit_note(caught)
-            _exception_log("%s could not make a snapshot", self.what)
-        self._snapshot_failure = failure
-        if is_child:
-            self._faults.report(failure)
-        else:
-            self._faults.note("snapshot", failure)
-        return 0 if failure is None else -1
-
-    def _digest(self, _context: int, room: int) -> int:
-        if self.program.digest is None:
-            return -1
-        try:
-            with self.lock:
-                value = _result_bytes("digest", self.program.digest())
-            digest = hashlib.sha256(value).digest()
-            ctypes.memmove(room, digest, len(digest))
-            self._faults.note("digest", None)
-            return len(digest)
-        except BaseException as failure:
-            self._exit_note(failure)
-            if "digest" not in self._faults:
-                _exception_log("%s could not make a digest, so it is not compared", self.what)
-            self._faults.note("digest", failure)
-            return -1
 
     def _done(self, _context: int, request: int, outcome: int) -> None:
         result, self._result = self._result, None
@@ -498,6 +416,8 @@ class Machine:
         error = None
         if outcome != _APPLIED:
             error = self.error(is_barrier or outcome == _NOT_APPLIED)
+            # A task must be cancelled before this error begins its cleanup, and not during that.
+            self._watcher_call()
         elif self.failure is not None:
             self._failure_forget()
         if isinstance(waiter, asyncio.Future) and (
@@ -512,9 +432,13 @@ class Machine:
         except BaseException as failure:
             if isinstance(waiter, asyncio.Future):
                 raise       # It comes from a signal handler, because the loop runs the callbacks.
-            _exception_log("%s: the callback of a future has failed", self.what)
+            exception_log("%s: the callback of a future has failed", self.what, failure)
             if not self.closed:
-                self._stop("of a future", failure)
+                self.stop("of a future", failure)
+
+    def _watcher_call(self) -> None:
+        if self.watcher is not None:
+            self.watcher()
 
     def _news_log(self, status: ReplicaStatus) -> None:
         if (status.state, status.cause) != self._seen:
@@ -538,13 +462,14 @@ class Machine:
     def _changed(self, _context: int, pointer: Any) -> None:
         native = pointer.contents
         status = self._status_from(native)
+        self._watcher_call()
         self._news_log(status)
         if (stranger := (native.stranger_node, native.stranger_pid)) != self._stranger:
             self._stranger = stranger
             log.warning("%s ignores messages of node %d process %d, which is no replica",
                         self.what, *stranger)
         if (failure := self._status_report(status)) is not None:
-            self._stop("changed", failure)
+            self.stop("changed", failure)
         if native.leader_until_ns == 0:     # The library releases the lead when this call returns.
             self._release_prevent(math.inf)
 
@@ -565,14 +490,14 @@ class Machine:
             deferred_refuse("changed", self.program.changed(status))
         except BaseException as caught:
             failure = caught
-            _exception_log("%s: the callback changed() has failed", self.what)
+            exception_log("%s: the callback changed() has failed", self.what, failure)
         fatal = None if isinstance(failure, Exception) else failure
         if fatal is not None and (leads or has_led):
-            self._faults.note_fatal("changed", fatal)
+            self.faults.note_fatal("changed", fatal)
             self._release_time = time.monotonic() + self.program.lease
         if fatal is None:
-            self._faults.note_changed((leads, status.state, status.leader, status.term),
-                                      leads != has_led, failure)
+            self.faults.note_changed((leads, status.state, status.leader, status.term),
+                                     leads != has_led, failure)
         if not leads:
             self._notice_deadline = math.inf
             self.stepped_down.set()

@@ -147,6 +147,10 @@ class ProgramSignals:
         finally:
             _libc.pthread_sigmask(signal.SIG_SETMASK, before, None)
 
+    def call_long(self, function: Callable[[], Result]) -> Result:
+        """Do the same for a function that runs for too long to defer a signal."""
+        return function() if self._has_greenlets else self.call(function)
+
 
 class Latch:
     """An event that is set once.  Unlike with `Event`, no waiter can hold up `set()`."""

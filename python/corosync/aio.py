@@ -11,17 +11,19 @@ import asyncio
 import functools
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from typing import Any, Generic, Self, TypeVar
 
 from . import database, group, quorum
+from ._leader import TaskWork
 from ._loops import Standstill, StrandedError, Turns, call_in, settle
-from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, to_bytes
+from ._machine import CLOSE_TIME, WATCH_PAUSE, Machine
 from ._owner import Owner
+from ._program import Data, Directory, Program, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
-from ._worker import Result, stop_deferred, thread_start, with_callbacks
+from ._worker import ProgramSignals, Result, stop_deferred, thread_start, with_callbacks
 from .errors import CS_ERR_TRY_AGAIN, BadHandleError, BadOperationError, CorosyncError
 from .errors import NotAppliedError
 
@@ -285,6 +287,7 @@ class Replica(Generic[Result]):
     _machine: Machine | None = None
     _opener: Owner | None = None        # while open() waits for the directory
     _leaving: asyncio.Task[None] | None = None
+    _work: TaskWork | None = None
 
     def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
                  snapshot: Callable[[], Data], restore: Callable[[bytes], object],
@@ -294,7 +297,8 @@ class Replica(Generic[Result]):
                  digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
-                                directory, version, digest, wait_if_lost).checked()
+                                directory, version, digest, wait_if_lost,
+                                ProgramSignals()).checked()
         self._turns = Turns()       # of commands that wait for room or for open()
         self._takeover = threading.Lock()
 
@@ -323,12 +327,16 @@ class Replica(Generic[Result]):
         if machine.owner.is_parent():
             machine.closed = True
             return machine.outcome
+        if self._work is not None:
+            self._work.close_begin(timeout)
+            await self._work.leave_wait()
         try:
-            if not machine.closed:
-                self._leave_begin(machine, timeout)
+            self._leave_begin(machine, timeout)
         finally:        # An exception of changed() or of a signal handler must not cost the state.
             if self._leaving is not None:
                 await _task_wait(self._leaving)
+        if self._work is not None:
+            await self._work.end_wait()
         return machine.outcome
 
     async def wait_ready(self, timeout: float | None = None) -> ReplicaStatus:
@@ -379,9 +387,17 @@ class Replica(Generic[Result]):
         """The own term while this replica leads, and otherwise None.  Use it for fencing."""
         return None if self._machine is None else self._machine.leading_term()
 
+    def while_leading(self, work: Callable[[int], Awaitable[object]]) -> None:
+        """From now on, run `work(term)` as a task whenever this replica gains the lead.
+
+        The task is cancelled when it is to stop.  See `corosync.Replica.while_leading()`.
+        """
+        machine = self._attached()
+        self._work = TaskWork(machine, work, functools.partial(self._leave_begin, machine))
+
     def resign(self) -> None:
-        """Stop leading at once.  Another replica can lead when `changed` has reported that."""
-        self._opened().resign()
+        """Give up the lead without waiting.  See `corosync.Replica.resign()`."""
+        (self._work or self._opened()).resign()
 
     def restart(self) -> None:
         """Start again after a majority was lost for good.  See `corosync.Replica.restart()`."""
@@ -429,6 +445,8 @@ class Replica(Generic[Result]):
         machine.requests_abandon()
 
     def _leave_begin(self, machine: Machine, timeout: float) -> None:
+        if machine.closed:
+            return
         self._unwatch(machine)
         program = machine.program
         machine.program = program._replace(
@@ -443,6 +461,8 @@ class Replica(Generic[Result]):
 
     def _abort(self, machine: Machine) -> None:
         if not machine.closed:
+            if self._work is not None:
+                self._work.abandon()
             self._unwatch(machine)
             try:
                 machine.step_down()
@@ -452,6 +472,8 @@ class Replica(Generic[Result]):
     async def _begin(self, command: bytes | None, timeout: float | None) -> asyncio.Future[Any]:
         loop, turns, deadline = asyncio.get_running_loop(), self._turns, deadline_from(timeout)
         future: asyncio.Future[Any] = loop.create_future()
+        if self._work is not None and self._work.is_caller():
+            self._work.request_guard(future, command is None)
         if self._opener is None and loop not in turns.busy and self._offer(command, deadline,
                                                                            future):
             return future
@@ -460,6 +482,8 @@ class Replica(Generic[Result]):
                 await self._open_wait(deadline)
                 pause, standstill = FIRST_PAUSE, Standstill()
                 while time_left(deadline) != 0:
+                    if future.done():       # The work of the leader was cut off.
+                        return future
                     if self._offer(command, deadline, future):
                         return future
                     await standstill.sleep(self._opened().owner, time_left(deadline, pause) or 0)

@@ -16,12 +16,12 @@ from typing import Any, Generic, Self
 
 from ._descriptors import pipe_open
 from ._future import CommandFuture
-from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, to_bytes
+from ._leader import CUT_OFF, ThreadWork
+from ._machine import CALLBACK_TIME, CLOSE_TIME, WATCH_PAUSE, Machine
+from ._program import Data, Directory, Program, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
 from ._worker import Latch, ProgramSignals, Result, lock_timeout, thread_start
-
-CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout
 
 _RELEASE = operator.methodcaller("release")
 
@@ -54,6 +54,7 @@ class Replica(Generic[Result]):
     """
 
     _stop: tuple[int, ...] = ()
+    _work: ThreadWork | None = None
 
     def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
                  snapshot: Callable[[], Data], restore: Callable[[bytes], object],
@@ -61,15 +62,15 @@ class Replica(Generic[Result]):
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
                  digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
+        self._signals = ProgramSignals()
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
                                               fork, restart, directory, version, digest,
-                                              wait_if_lost).checked())
+                                              wait_if_lost, self._signals).checked())
         self._owner = self._machine.owner
         self._nested = 0        # the blocks of reading() beyond the first one
         self._close_time = CLOSE_TIME
         self._first_close = threading.Lock()
         self._left = Latch()
-        self._signals = ProgramSignals()
         try:
             self._stop = pipe_open()
             thread_start(self._run)
@@ -176,9 +177,26 @@ class Replica(Generic[Result]):
         """The own term while this replica leads, and otherwise None.  Use it for fencing."""
         return self._machine.leading_term()
 
+    def while_leading(self, work: Callable[[int, threading.Event], object]) -> None:
+        """From now on, call `work(term, stop)` in a thread whenever this replica gains the lead.
+
+        When `stop` is set, the work cleans up and returns.  `resign()` and `close()` wait for that
+        before they hand over, at most for one lease.  If the lead is lost in another way, the work
+        has a quarter of the lease.  If it raises an exception, the replica resigns.
+        """
+        self._work = ThreadWork(self._machine, work, self._close)
+        try:
+            self._work.watch()
+        except RuntimeError:        # No thread can be started.
+            self._work = self._machine.watcher = None
+            raise
+
     def resign(self) -> None:
-        """Stop leading at once.  Another replica can lead when `changed` has reported that."""
-        self._machine.resign()
+        """Give up the lead, after the work of `while_leading()` has ended, or else at once.
+
+        The call does not wait.  Another replica can lead when `changed` has reported the loss.
+        """
+        (self._work or self._machine).resign()
 
     def restart(self) -> None:
         """Start again after a majority was lost for good.  Acknowledged commands can be lost.
@@ -193,18 +211,17 @@ class Replica(Generic[Result]):
         The wait lasts `timeout` seconds, and a callback that hangs is then given up within a
         second.  Open commands end with `OutcomeUnknownError`.
 
-        A leader first gets a call of `changed`, for which the handover waits at most one lease.
+        A leader first stops the work of `while_leading()`, and then gets a call of `changed`.  The
+        handover waits for each of them at most one lease.
         """
-        machine = self._machine
-        machine.closed, self._close_time = True, timeout
-        # A callback may be waiting for the end of reading(), which then closes.
-        if self._owner.claim(threading.get_ident()) or self._owner.is_parent():
-            return machine.outcome
-        if not self._first_close.locked():
-            self._leave_begin()
-        if not self._owner.obstacle():
+        if (work := self._work) is None or self._owner.is_parent():
+            self._close(timeout)
+            return self._machine.outcome
+        work.close_begin(timeout)
+        if not self._owner.obstacle() and not work.is_caller():
             self._left.wait(lock_timeout(max(timeout, 0) + CALLBACK_TIME))
-        return machine.outcome
+            work.end_wait()
+        return self._machine.outcome
 
     def __enter__(self) -> Self:
         return self
@@ -215,6 +232,16 @@ class Replica(Generic[Result]):
     def __del__(self) -> None:
         for descriptor in self._stop:
             os.close(descriptor)
+
+    def _close(self, timeout: float) -> None:
+        self._machine.closed, self._close_time = True, timeout
+        # A callback may be waiting for the end of reading(), which then closes.
+        if self._owner.claim(threading.get_ident()) or self._owner.is_parent():
+            return
+        if not self._first_close.locked():
+            self._leave_begin()
+        if not self._owner.obstacle():
+            self._left.wait(lock_timeout(max(timeout, 0) + CALLBACK_TIME))
 
     def _step_down_wait(self) -> None:
         """The wait is limited, because the caller of close() may hold a lock that changed() needs.
@@ -256,12 +283,17 @@ class Replica(Generic[Result]):
                 return
         leave()
 
+    def _calling_work(self) -> ThreadWork | None:
+        return self._work if self._work is not None and self._work.is_caller() else None
+
     def _begin(self, command: bytes | None, deadline: float | None) -> CommandFuture[Any]:
         future: CommandFuture[Any] = CommandFuture(self._owner)
         pause = FIRST_PAUSE
         while not self._machine.offer(command, time_left(deadline), future):
             if time_left(deadline) == 0 or self._owner.obstacle():
                 raise self._machine.error(applied_nowhere=True, reason="too many are open")
+            if (work := self._calling_work()) is not None and work.is_cut_off():
+                raise self._machine.error(applied_nowhere=True, reason=CUT_OFF)
             time.sleep(time_left(deadline, pause) or 0)
             pause = min(2 * pause, LONGEST_PAUSE)
         return future
@@ -272,10 +304,14 @@ class Replica(Generic[Result]):
         future = self._begin(command, deadline)
         # The library reports the timeout, unless a callback keeps its thread busy.
         limit = None if deadline is None else max(deadline, time.monotonic()) + ANSWER_TIME
-        while not future._finished.wait(time_left(limit, CALLBACK_TIME)):
+        work = self._calling_work()
+        pause = CALLBACK_TIME if work is None else min(work.patience, CALLBACK_TIME)
+        while not future._finished.wait(time_left(limit, pause)):
             self._owner.check()     # A signal handler may have forked.
             if time_left(limit) == 0:
                 raise self._machine.error(applied_nowhere=command is None)
+            if work is not None and work.is_cut_off():
+                raise self._machine.error(command is None, CUT_OFF)
             if self._machine.notice_hangs():
                 raise self._machine.error(command is None, "changed() does not return, and may be "
                                           "waiting for this thread; use begin()")
