@@ -114,9 +114,10 @@ typedef struct {
 	 * for the call and aligned to 8 bytes.  Return 0; anything else stops this replica. */
 	int (*apply)(void *context, const void *data, size_t len, void *request);
 	/* Write the state to the file `fd`, and leave it open.  Return 0, or -1 after a failure.
-	 * So that a large state delays no command, the callback may fork(): the parent returns the
-	 * child's pid, and the child writes and returns 0 or -1.  The library then ends the child
-	 * and collects it. */
+	 * So that a large state delays no command, pin a view and call replica_snapshot_async().
+	 * If the whole state is in private memory, the callback may fork() instead: the parent
+	 * returns the child's pid, and the child writes and returns 0 or -1.  The library then ends
+	 * the child and collects it. */
 	int (*snapshot)(void *context, int fd);
 	/* Replace the state by a snapshot.  Return 0; anything else stops this replica. */
 	int (*restore)(void *context, const void *data, size_t len);
@@ -152,7 +153,8 @@ struct replica_options {
 	 * needs its own.  If it cannot be used, the replica stops with REPLICA_CAUSE_DISK. */
 	const char *directory;
 	/* A callback that writes a checksum of the state to `digest`, which has room for
-	 * REPLICA_DIGEST_MAX bytes.  It returns their number, or -1 if it has none this time. */
+	 * REPLICA_DIGEST_MAX bytes.  It returns their number, or -1 if it has none this time.
+	 * It gets at most 2 % of the time.  For a large state, see replica_digest_async(). */
 	int (*digest)(void *context, void *digest);
 	/* The version of the program.  Submit a new kind of command only when `lowest_version` of
 	 * the status shows that all programs know it. */
@@ -200,6 +202,18 @@ cs_error_t replica_submit(replica_handle_t handle, const void *data, size_t len,
 /* Like a command that changes nothing.  When done() reports REPLICA_APPLIED, the state here
  * has every command that was acknowledged anywhere before this call, so a read is linearizable. */
 cs_error_t replica_barrier(replica_handle_t handle, int timeout_ms, void *request);
+
+/* For the callbacks snapshot() and digest().  The callback pins a view of the state that later
+ * commands do not change, such as a read transaction, calls one of these, and returns.  Its result
+ * is then ignored.  After CS_OK the library calls `write` or `compute` exactly once, in another
+ * thread, while apply() goes on.  That function does the work of the callback, returns its result,
+ * and releases the view.  A snapshot and a digest may run at the same time.  restore(), and the
+ * return of replica_close() and replica_finalize(), wait until both have ended.
+ * CS_ERR_BAD_OPERATION: not called in that callback.  CS_ERR_EXIST: it has pinned one already. */
+cs_error_t replica_snapshot_async(replica_handle_t handle, int (*write)(void *view, int fd),
+    void *view);
+cs_error_t replica_digest_async(replica_handle_t handle, int (*compute)(void *view, void *digest),
+    void *view);
 
 /* The status at this moment.  It also works in a stopped replica. */
 cs_error_t replica_status_get(replica_handle_t handle, struct replica_status *status);

@@ -25,17 +25,17 @@ libcorosync_replica_la_SOURCES = lib/replica/driver/bindings.c \
 	lib/replica/driver/callbacks.c \
 	lib/replica/driver/connection.c lib/replica/driver/crash.c lib/replica/driver/disk.c \
 	lib/replica/driver/mark.c lib/replica/driver/mark.h lib/replica/driver/nodes.c \
-	lib/replica/driver/notes.c lib/replica/driver/operator.c \
+	lib/replica/driver/notes.c lib/replica/driver/operator.c lib/replica/driver/pinned.c \
 	lib/replica/driver/reentry.c lib/replica/driver/replica.c lib/replica/driver/shell.h \
 	lib/replica/driver/snapshot.c lib/replica/driver/unfinished.c
 libcorosync_replica_la_SOURCES += lib/replica/driver/instance.c lib/replica/driver/instance.h
 # The cleanup handlers must also run when a callback throws an exception of C++.
 libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -fexceptions
 # Threads of the library may outlive a handle, so it is never unloaded.
-libcorosync_replica_la_LDFLAGS = -version-info 2:0:1 -no-undefined -Wl,-z,nodelete \
+libcorosync_replica_la_LDFLAGS = -version-info 3:0:2 -no-undefined -Wl,-z,nodelete \
 	-Wl,--version-script=$(top_srcdir)/lib/replica/libcorosync_replica.versions
 libcorosync_replica_la_LIBADD = libreplicaparts.la libclient.la libcpg.la libquorum.la \
-	libcmap.la libcorosync_common.la -lpthread
+	libcmap.la libsam.la libcorosync_common.la -lpthread
 EXTRA_libcorosync_replica_la_DEPENDENCIES = lib/replica/libcorosync_replica.versions
 EXTRA_DIST += lib/replica/libcorosync_replica.versions
 PC_FILES += lib/replica/libcorosync_replica.pc

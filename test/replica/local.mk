@@ -46,3 +46,7 @@ check_PROGRAMS += test/replica/test_disputes
 test_replica_test_disputes_SOURCES = test/replica/test_disputes.c test/replica/stage.c
 test_replica_test_disputes_LDADD = libreplicaparts.la
 TESTS += test/replica/test_disputes
+check_PROGRAMS += test/replica/test_housekeeping
+test_replica_test_housekeeping_SOURCES = test/replica/test_housekeeping.c test/replica/stage.c
+test_replica_test_housekeeping_LDADD = libreplicaparts.la
+TESTS += test/replica/test_housekeeping

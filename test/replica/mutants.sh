@@ -86,9 +86,10 @@ done
 for name in journal load mend store suspect_files upkeep; do
 	compile "$top/lib/replica/disk/$name.c" "$work/$name.o" || exit 1
 done
-mkdir "$work/progress" "$work/disputes" "$work/scenes" "$work/sim" "$work/mistakes"
+mkdir "$work/progress" "$work/disputes" "$work/housekeeping"
+mkdir "$work/scenes" "$work/sim" "$work/mistakes"
 for name in sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \
-    progress/test_progress disputes/test_disputes \
+    progress/test_progress disputes/test_disputes housekeeping/test_housekeeping \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
@@ -101,6 +102,7 @@ cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/si
     "$work"/sim/history.o "$work"/sim/tally.o "$work"/sim/trials.o "$work/mistakes"
 cp "$work/scenes/stage.o" "$work/progress"
 cp "$work/scenes/stage.o" "$work/disputes"
+cp "$work/scenes/stage.o" "$work/housekeeping"
 for driver in sim mistakes; do
 	$cc -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
 done
@@ -151,6 +153,14 @@ mutant - "the round of an older replica goes on after the wait" "an older replic
 	core->round.pause_ns = 0;' 'core->round.pause_ns = 0;'
 mutant - "the CLOSE of an older replica is ignored" "an older replica" round \
     'else if (is_older_close(round, head))' 'else if (false)'
+
+driver=housekeeping
+mutant - "a digest needs no rest" "plain digests" check 'CALLBACK_REST * took_ns);' '0);'
+mutant - "a slow digest costs the lead" "plain digests" lease \
+    '!= 0 && core->check.state != CHECK_MAKING' '!= 0'
+mutant - "a snapshot stops the senders" "a plain snapshot" backlog ' | HEALTH_IN_SNAPSHOT' ''
+mutant - "a restore replaces a pinned state" "a restore beside a pinned view" requests \
+    '!state_is_pinned(core)' 'true'
 
 driver=disputes
 mutant - "an outvoted replica gives its snapshot" \

@@ -139,6 +139,8 @@ process_start(struct process *p)
 	p->is_released = HAS_RELEASE && (p->is_older ? on_disk : settings.id % 2 == 0);
 	if (p->is_released)
 		REACHED("a replica runs the code of the last release");
+	p->pins = !p->is_released && settings.id % 3 == 0;
+	p->digest_ns = 0;
 	core_init(&p->core, &settings);
 	p->on_disk = on_disk;
 	if (on_disk)
@@ -277,6 +279,50 @@ job_end(struct process *p)
 }
 
 static void
+snapshot_pin(struct process *p)
+{
+	if (!p->pins || p->snapshot_ns != 0)
+		return;
+	core_on_snapshot_call(&p->core);
+	core_on_snapshot_return(&p->core, WRITER_THREAD);
+}
+
+static void
+digest_begin(struct process *p)
+{
+	if (!p->pins) {
+		core_digest_made(&p->core, &p->object, sizeof p->object);
+		return;
+	}
+	p->digest = p->object;
+	p->digest_took_ns = (1 + p->object.hash % 4) * STEP_NS;
+	p->digest_ns = run.now_ns + p->digest_took_ns;
+	core_on_digest_return(&p->core, true, 0, clock_of(p));
+}
+
+/* True: the thread has ended now. */
+static bool
+digest_step(struct process *p)
+{
+	if (p->digest_ns == 0 || run.now_ns < p->digest_ns)
+		return false;
+	core_digest_made(&p->core, &p->digest, sizeof p->digest);
+	core_on_digest_thread_end(&p->core, p->digest_took_ns, clock_of(p));
+	p->digest_ns = 0;
+	return true;
+}
+
+static void
+pins_check(const struct process *p)
+{
+	if (!p->pins)
+		return;
+	CHECKED("no state is replaced while a thread reads it");
+	if (p->digest_ns != 0 || (p->making && p->snapshot_ns == 0 && p->core.offer.forks))
+		run.failure = "pinned: restore() runs while a thread reads the state";
+}
+
+static void
 job_begin(struct process *p)
 {
 	const struct job *job = &p->job;
@@ -293,6 +339,7 @@ job_begin(struct process *p)
 		p->made_ns = p->snapshot_ns != 0 ? run.now_ns + p->snapshot_ns
 		    : below(2) == 0 ? some_time_ns() : 0;
 		p->core.offer.in_callback = p->snapshot_ns != 0;
+		snapshot_pin(p);
 	} else if (job->kind == JOB_RESTORE) {
 		const bool is_whole = job->len == STATE_COPIES * sizeof p->object
 		    || job->len == state_bytes();
@@ -304,9 +351,10 @@ job_begin(struct process *p)
 		if (!is_whole || memcmp(job->data,
 		    (const struct object *) job->data + 1, job->len - sizeof p->object) != 0)
 			run.failure = "snapshot: its pieces do not belong together";
+		pins_check(p);
 		restore_count++;
 	} else if (job->kind == JOB_DIGEST) {
-		core_digest_made(&p->core, &p->object, sizeof p->object);
+		digest_begin(p);
 	} else if (job->kind == JOB_CHANGED) {
 		trace(p, p->core.status.reason);
 		if (p->lead == LEAD_ACTIVE && p->core.status.leader_until_ns == 0)
@@ -381,7 +429,7 @@ is_blocked(const struct process *p)
 static bool
 program_step(struct process *p)
 {
-	bool busy = p->in_job;
+	bool busy = digest_step(p) || p->in_job;
 
 	if (p->making && run.now_ns >= p->made_ns) {
 		struct object *copies = memory_take(state_bytes());

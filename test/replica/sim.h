@@ -43,7 +43,9 @@ struct process {
 	uint64_t taken;			/* the number of its last event */
 	uint64_t id, led_ns, acknowledged;
 	size_t open_count;
-	struct object object, snapshot;
+	struct object object, snapshot, digest;
+	bool pins;			/* threads make its snapshots and digests */
+	uint64_t digest_ns, digest_took_ns;	/* the end of that thread; 0: none runs */
 	struct job job;
 	struct core core;
 	bool on_disk, was_damaged;

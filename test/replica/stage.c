@@ -38,22 +38,79 @@ state_copy(uint64_t state)
 	return copy;
 }
 
+static uint64_t
+digest_of(const struct node *node)
+{
+	return node->state + node->restored * node->restore_flaw;
+}
+
+/* False: the job takes no time. */
+static bool
+slow_begin(struct node *node, struct job *job)
+{
+	const bool is_digest = job->kind == JOB_DIGEST;
+	const unsigned int ms = is_digest ? node->digest_ms : node->snapshot_ms;
+	const bool pins = node->pins && node->thread.end_ns == 0;
+
+	if ((!is_digest && job->kind != JOB_SNAPSHOT) || ms == 0)
+		return false;
+	*(pins ? &node->thread : &node->callback) = (struct slow_job) { *job,
+	    is_digest ? digest_of(node) : node->state, now_ns + ms * MS_NS };
+	if (pins && is_digest)
+		core_on_digest_return(&node->core, true, 0, now_ns);
+	if (pins || !is_digest)
+		core_job_end(&node->core, job, false);
+	if (!is_digest)
+		core_on_snapshot_call(&node->core);
+	if (pins && !is_digest)
+		core_on_snapshot_return(&node->core, WRITER_THREAD);
+	return true;
+}
+
+static void
+slow_end(struct node *node, struct slow_job *slow)
+{
+	if (slow->end_ns == 0 || now_ns < slow->end_ns)
+		return;
+	slow->end_ns = 0;
+	if (slow->job.kind == JOB_SNAPSHOT) {
+		if (slow == &node->callback)
+			core_on_snapshot_return(&node->core, WRITER_CALLBACK);
+		core_snapshot_made(&node->core, state_copy(slow->value), sizeof slow->value,
+		    now_ns);
+		return;
+	}
+	core_digest_made(&node->core, &slow->value, sizeof slow->value);
+	if (slow == &node->thread) {
+		core_on_digest_thread_end(&node->core, node->digest_ms * MS_NS, now_ns);
+		return;
+	}
+	core_on_digest_return(&node->core, false, node->digest_ms * MS_NS, now_ns);
+	core_job_end(&node->core, &slow->job, false);
+}
+
 static void
 jobs_run(struct node *node)
 {
 	struct job job;
 
-	while (!node->hangs && core_job(&node->core, &job, now_ns)) {
+	slow_end(node, &node->callback);
+	slow_end(node, &node->thread);
+	while (!node->hangs && node->callback.end_ns == 0 && core_job(&node->core, &job, now_ns)) {
 		const bool fails = job.kind == JOB_APPLY && *(const char *) job.data == '!'
 		    && !node->knows_bad;
 
+		node->digest_count += job.kind == JOB_DIGEST;
+		if (slow_begin(node, &job))
+			continue;
 		node->acknowledged += job.requested && job.outcome == REPLICA_APPLIED;
 		node->state += job.kind == JOB_APPLY;
 		node->restored += job.kind == JOB_RESTORE;
 		if (job.kind == JOB_RESTORE)
 			memcpy(&node->state, job.data, sizeof node->state);
 		if (job.kind == JOB_DIGEST)
-			core_digest_made(&node->core, &node->state, sizeof node->state);
+			core_digest_made(&node->core, &(uint64_t) { digest_of(node) },
+			    sizeof(uint64_t));
 		core_job_end(&node->core, &job, fails);
 		if (job.kind == JOB_SNAPSHOT && node->snapshots != SNAPSHOT_HANGS)
 			core_snapshot_made(&node->core, node->snapshots == SNAPSHOT_FAILS ? nullptr

@@ -20,6 +20,14 @@ extern struct node {
 	uint64_t state;			/* counts the commands */
 	bool hangs, knows_bad;		/* the command "!" fails unless it is known */
 	enum { SNAPSHOT_WORKS, SNAPSHOT_FAILS, SNAPSHOT_HANGS } snapshots;
+	uint64_t restore_flaw;		/* each restore adds it to the digest, not to the state */
+	unsigned int digest_ms, snapshot_ms;	/* so long do these take */
+	bool pins;			/* in a thread */
+	unsigned int digest_count;
+	struct slow_job {
+		struct job job;
+		uint64_t value, end_ns;	/* 0: none is under way */
+	} callback, thread;
 } nodes[REPLICAS];
 extern uint64_t now_ns;
 extern const char *scene;

@@ -84,6 +84,8 @@ arguments_check(void)
 	CHECK(replica_submit(handle, nullptr, 1, 0, nullptr) == CS_ERR_INVALID_PARAM);
 	CHECK(replica_barrier(handle, -2, nullptr) == CS_ERR_INVALID_PARAM);
 	CHECK(replica_dispatch(handle, 0) == CS_ERR_INVALID_PARAM);
+	CHECK(replica_snapshot_async(handle, snapshot, nullptr) == CS_ERR_BAD_OPERATION);
+	CHECK(replica_digest_async(handle, nullptr, nullptr) == CS_ERR_INVALID_PARAM);
 }
 
 static void *

@@ -147,12 +147,13 @@ group_fail(const struct group *group, const char *why)
 static const char order_fate[] = "The time is over. The order lapses unless the replicas have "
     "begun to carry it out, so look at the status.";
 
+/* Whether a READY replica that the command is about reports this. */
 static bool
-group_lags(const struct group *group)
+group_reports(const struct group *group, enum report what)
 {
 	MEMBERS_FOREACH(member, group)
-		if (member_is_ready(member) && member->says[REPORT_BEHIND] != 0
-		    && (options.all || member->nodeid == local_nodeid))
+		if (member_is_ready(member) && member->says[what] != 0
+		    && (options.all || options.any || member->nodeid == local_nodeid))
 			return true;
 	return false;
 }
@@ -177,6 +178,21 @@ incomplete_explain(const struct group *group)
 	return "The time is over, and not all replicas are READY.";
 }
 
+static const char *
+timeout_explain(const struct group *group)
+{
+	if (group->count == 0)
+		return "The time is over, and no such replica runs.";
+	if (group_reports(group, REPORT_DISPUTED))
+		return "The time is over, and the digests of the replicas differ.";
+	if (options.any)
+		return "The time is over, and no replica is READY.";
+	if (group_reports(group, REPORT_BEHIND))
+		return "The time is over, and a replica lags behind a majority.";
+	return options.all ? incomplete_explain(group)
+	    : "The time is over, and this node has no READY replica.";
+}
+
 /* The daemon may start or restart meanwhile. */
 void
 group_await(struct group *group, group_test *is_done, const struct member *asked)
@@ -187,13 +203,7 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 	while ((error = channel_survey(group)) != CS_OK || !is_done(group, asked)) {
 		if (error == CS_ERR_ACCESS || clock_now_ns() >= limit_ns) {
 			channel_require(error);
-			group_fail(group, asked != nullptr ? order_fate
-			    : group->count == 0 ? "The time is over, and no such replica runs."
-			    : !options.any && group_lags(group) ? "The time is over, and a replica "
-			    "lags behind a majority."
-			    : options.all ? incomplete_explain(group)
-			    : options.any ? "The time is over, and no replica is READY."
-			    : "The time is over, and this node has no READY replica.");
+			group_fail(group, asked != nullptr ? order_fate : timeout_explain(group));
 		}
 		channel_pause();
 	}
@@ -204,6 +214,8 @@ group_is_ready(const struct group *group, const struct member *)
 {
 	size_t count = 0;
 
+	if (group_reports(group, REPORT_DISPUTED))
+		return false;
 	if (options.any)
 		return group_ready_count(group) > 0;
 	MEMBERS_FOREACH(member, group) {

@@ -35,17 +35,18 @@ own_position(const struct core *core)
 	return core->applied - least(core->applying, core->applied);
 }
 
-/* A voter that has failed or hangs would stop all senders.  It counts as being as quick as this
- * replica, as does one that has not reported yet.  A silent one does not count. */
+/* A voter that has failed, hangs or is in snapshot() would stop all senders.  It counts as being as
+ * quick as this replica, as does one that has not reported yet.  A silent one does not count. */
 static uint64_t
 majority_position(struct core *core)
 {
 	struct voters *voters = &core->view.electorate.set[NEW];
 	const uint64_t own = 1 + own_position(core);
+	const uint64_t stands = HEALTH_FAILED | HEALTH_PROGRAM_HANGS | HEALTH_IN_SNAPSHOT;
 
 	for (struct voter *v = voters->voter; v < voters->voter + voters->count; v++) {
 		const bool tells = v->seen[SEEN_TOLD] != 0 && v->id != core->settings.id
-		    && (v->health & (HEALTH_FAILED | HEALTH_PROGRAM_HANGS)) == 0;
+		    && (v->health & stands) == 0;
 
 		v->seen[SEEN_APPLIED] = tells ? v->seen[SEEN_TOLD] : least(v->seen[SEEN_ACK], own);
 		if (tells && core->health.look_ns > v->seen[SEEN_TIME] + core->lease.length_ns)

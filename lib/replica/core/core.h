@@ -111,14 +111,21 @@ void core_job_end(struct core *core, struct job *job, bool failed);
 void core_worked(struct core *core, uint64_t command_count, uint64_t took_ns);
 /* So long has it taken for a JOB_CHANGED that has just ended. */
 void core_changed_took(struct core *core, uint64_t took_ns, uint64_t now_ns);
-/* Around the callback of JOB_SNAPSHOT.  `continues`: a child process goes on with the snapshot. */
+/* Around the callback of JOB_SNAPSHOT, which may leave the writing to a child or a thread.  No
+ * JOB_RESTORE begins while a thread reads a pinned view. */
+enum snapshot_writer { WRITER_CALLBACK, WRITER_CHILD, WRITER_THREAD };
 void core_on_snapshot_call(struct core *core);
-void core_on_snapshot_return(struct core *core, bool continues);
+void core_on_snapshot_return(struct core *core, enum snapshot_writer writer);
 /* The size of a complete snapshot, before core_snapshot_made(). */
 void core_on_snapshot_size(struct core *core, size_t bytes, uint64_t now_ns);
 /* The result of JOB_SNAPSHOT, at any later time.  snapshot_free() gets `data`; NULL: failure. */
 void core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns);
-/* The result of JOB_DIGEST, before core_job_end().  Without this call there is none. */
+/* The callback of JOB_DIGEST has taken so long, before core_job_end().  With `is_pinned` it has
+ * left the digest to a thread, whose end is reported with the second function. */
+void core_on_digest_return(struct core *core, bool is_pinned, uint64_t took_ns, uint64_t now_ns);
+void core_on_digest_thread_end(struct core *core, uint64_t took_ns, uint64_t now_ns);
+/* The result of the callback or the thread, before its end is reported.  Without this call there
+ * is none. */
 void core_digest_made(struct core *core, const void *digest, size_t len);
 /* A snapshot with at least this index; NULL: ask again.  Each call keeps it for a while. */
 const struct snapshot *core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns);

@@ -80,7 +80,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 	core->disk.state_serial = ++core->disk.serial;
 	core->commit = core->applied = core->restored = core->disk.taken = snapshot->index;
 	core->failed = 0;
-	core->check.has_lost_vote = core->is_outvoted = false;
+	core->check.has_lost_vote = core->check.has_matched = core->is_outvoted = false;
 	core->is_unconfirmed = !snapshot_is_first(&core->view, snapshot);
 	log_reset(&core->log, core->commit);
 	offer_forget(core);

@@ -14,9 +14,12 @@
 #define DISPATCH_NS	(2 * SEC_NS)	/* then the status reports a missing dispatch */
 #define SWITCH_NS_MAX	SEC_NS		/* for an asker to turn to another donor */
 
+/* A thread that may never end must not keep the others from their compactions. */
 static uint64_t
 claims_find(const struct core *core)
 {
+	if (offer_thread_is_overdue(core))
+		return 0;
 	if (core->offer.state == OFFER_WANTED || core->offer.state == OFFER_MAKING
 	    || core->disk.compaction == COMPACTION_RUNS)
 		return HEALTH_CLAIMS | HEALTH_HAS_TURN;
@@ -39,7 +42,7 @@ health_flags(const struct core *core)
 	const uint64_t limit_ns = health->in_changed ? PROGRAM_HANG_NS : DISPATCH_NS;
 
 	return health->hangs | claims_find(core) | (core->failed != 0 ? HEALTH_FAILED : 0)
-	    | (offers ? HEALTH_OFFERS : 0)
+	    | (offers ? HEALTH_OFFERS : 0) | (core->offer.in_callback ? HEALTH_IN_SNAPSHOT : 0)
 	    | (has_lasted(health, health->due_ns, limit_ns) ? HEALTH_NO_DISPATCH : 0);
 }
 
@@ -84,7 +87,8 @@ dispatch_watch(struct core *core, uint64_t now_ns)
 {
 	const bool is_wanted = core->restoring == RESTORE_DUE || core->offer.state == OFFER_WANTED;
 	const bool is_busy = core->applying > 0 || core->offer.in_callback
-	    || core->restoring == RESTORE_RUNS || core->check.state == CHECK_MAKING;
+	    || core->restoring == RESTORE_RUNS || core->check.state == CHECK_MAKING
+	    || state_is_pinned(core);
 
 	if (!is_wanted || is_busy || core->disk.snapshot_due)
 		core->health.due_ns = 0;
@@ -108,7 +112,8 @@ health_tick(struct core *core, uint64_t now_ns)
 	if (health->unresponsive || has_lasted(health, core->lease.busy_ns, PROGRAM_HANG_NS))
 		health->hangs |= HEALTH_PROGRAM_HANGS;
 	/* After a skip or a restore, the store writes nothing until it has a snapshot. */
-	if (core->disk.replaced && (core->offer.has_failed || health->hangs != 0))
+	if (core->disk.replaced
+	    && (core->offer.has_failed || health->hangs != 0 || offer_thread_is_overdue(core)))
 		health->hangs |= HEALTH_NO_SYNC;
 	if (core->disk.write_ns == 0 && core->lease.busy_ns == 0 && health->probe_ns == 0
 	    && health->due_ns == 0)

@@ -249,7 +249,8 @@ leader_watch(struct core *core, uint64_t now_ns)
 		lease->busy_ns = 0;
 	else if (lease->busy_ns == 0)
 		lease->busy_ns = now_ns;
-	lease->stalled = lease->busy_ns != 0
+	/* All replicas compute a digest at the same time, so none would be a better leader. */
+	lease->stalled = lease->busy_ns != 0 && core->check.state != CHECK_MAKING
 	    && now_ns >= lease->busy_ns + STALL_LEASES * core->settings.lease_ns;
 	if (now_ns >= notice_deadline_ns(core))
 		lease->awaits_notice = false;

@@ -227,11 +227,12 @@ core_on_snapshot_call(struct core *core)
 }
 
 void
-core_on_snapshot_return(struct core *core, bool continues)
+core_on_snapshot_return(struct core *core, enum snapshot_writer writer)
 {
 	assert(core->offer.in_callback);
 	core->offer.in_callback = false;
-	core->offer.forks = continues;
+	core->offer.forks = writer != WRITER_CALLBACK;
+	core->offer.is_pinned = writer == WRITER_THREAD;
 	core->lease.busy_ns = 0;
 }
 
@@ -250,7 +251,9 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 	assert(offer->state == OFFER_MAKING);
 	offer->state = data != nullptr ? OFFER_MADE : OFFER_FAILED;
 	offer->has_failed = data == nullptr;
-	offer->was_killed = offer->has_failed && offer->overdue && offer->forks;
+	offer->was_killed = offer->has_failed && offer->overdue && offer->forks
+	    && !offer->is_pinned;
+	offer->is_pinned = false;
 	offer->snapshot.data = data;
 	offer->snapshot.total = len;
 	/* The serial numbers of two donors differ, because their ids are random. */
@@ -267,6 +270,12 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 		    "so fix the program and start it again.");
 	offer->overdue_count += offer->overdue;
 	offer->outdated = offer->overdue = false;
+}
+
+bool
+offer_thread_is_overdue(const struct core *core)
+{
+	return core->offer.is_pinned && core->offer.overdue;
 }
 
 /* A snapshot is of no use without the entries behind it. */

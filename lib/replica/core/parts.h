@@ -78,6 +78,13 @@ restart_is_suspended(const struct core *core)
 	    && core->restart_serial != core->members_serial;
 }
 
+/* Another thread reads a view of the state, so the program must not replace that state. */
+static inline bool
+state_is_pinned(const struct core *core)
+{
+	return core->offer.is_pinned || core->check.is_pinned;
+}
+
 static inline bool
 hello_has(const struct hello *hello, uint64_t flags)
 {
@@ -178,6 +185,8 @@ void check_begin(struct core *core, const struct verdict *verdict, const struct 
 [[nodiscard]] bool check_admits_snapshot(struct core *core);
 /* Whether the replica may give its snapshot to another one. */
 bool check_allows_copy(const struct core *core);
+/* The state is a copy whose digest has never been that of a confirmed voter. */
+bool check_suspects_digest(const struct core *core);
 void check_fail(struct core *core, const char *what);
 void check_stop_follow(struct core *core);
 void check_deliver(struct core *core, uint64_t sender, const struct wire_note *note,
@@ -256,6 +265,8 @@ void offer_deliver(struct core *core, uint64_t sender, const struct transfer *wa
 /* An own answer has come back from the group. */
 void offer_delivered(struct core *core, uint64_t id);
 void offer_asker_remove(struct core *core, uint64_t id);
+/* Unlike a child, a thread that writes a snapshot cannot be ended. */
+bool offer_thread_is_overdue(const struct core *core);
 uint64_t offer_tick(struct core *core, uint64_t now_ns);
 uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 

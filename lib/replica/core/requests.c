@@ -173,7 +173,9 @@ state_has_job(const struct core *core)
 {
 	if ((core->stopped && !core->holds) || core->disk.snapshot_due)
 		return false;
-	return core->restoring == RESTORE_DUE || core->offer.state == OFFER_WANTED
+	if (core->restoring == RESTORE_DUE)
+		return !state_is_pinned(core);
+	return core->offer.state == OFFER_WANTED
 	    || (core->failed == 0 && core->restoring != RESTORE_OWN && !core->disk.replaced
 	    && (core->applied < core->commit || digest_is_due(core)));
 }

@@ -200,7 +200,9 @@ struct offer {				/* others catch up */
 	bool awaits_turn;
 	bool has_failed;		/* the last making */
 	bool was_killed;		/* it failed because its child was overdue */
-	bool in_callback, forks;	/* the program stands, or has a child */
+	bool in_callback;		/* so the program applies nothing */
+	bool forks;			/* the last callback left the work to a child or a thread */
+	bool is_pinned;			/* that thread runs */
 	uint32_t want_count;
 	struct asker asker[REPLICA_COUNT_MAX];
 	uint64_t command_bytes;		/* that the group has delivered */
@@ -264,7 +266,15 @@ struct closing {
 };
 
 struct check {				/* the comparison of digests */
-	enum { CHECK_NONE, CHECK_WANTED, CHECK_MAKING, CHECK_MADE } state;
+	enum {
+		CHECK_NONE, CHECK_WANTED, CHECK_MAKING, CHECK_MADE,
+		CHECK_PINNED		/* the callback has left the digest to a thread */
+	} state;
+	bool is_pinned;			/* that thread runs, perhaps for an earlier view */
+	uint64_t rest_ns;		/* until then this replica computes no digest */
+	bool rest_is_untold;		/* in this view */
+	bool has_noted_cost;
+	bool has_matched;		/* since its copy, a confirmed voter has had its digest */
 	uint64_t count, number;		/* of the checks in this view, and of the own one */
 	uint64_t index, hash, next_ns;
 	uint64_t stop_serial;		/* the replica stops when that is synced; 0: it goes on */

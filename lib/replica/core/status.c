@@ -36,6 +36,10 @@ ready_explain(const struct core *core)
 
 	if (core->lease.stalled)
 		why.text = why_stalled;
+	else if (core->check.disputed && check_suspects_digest(core))
+		why.text = "The replica is ready, but its digest has differed since it copied the "
+		    "state. The digest probably changes with a snapshot and restore. Fix the "
+		    "program.";
 	else if (core->check.disputed)
 		why.text = "The replica is ready, but the digests differ, and none has a majority. "
 		    "Copies do not count. Stop the clients, back up a correct replica with --node, "
@@ -45,6 +49,9 @@ ready_explain(const struct core *core)
 		    "goes on until the disk is full.";
 	else if (core->why_warned[0] != '\0')
 		why.text = core->why_warned;
+	else if (offer_thread_is_overdue(core))
+		why.text = "The replica is ready, but the thread that writes its snapshot is slow "
+		    "or hangs. Backups, new replicas and the compaction of a directory need it.";
 	else if (core->offer.was_killed)
 		why.text = "The replica is ready, but the callback snapshot has failed. Its child "
 		    "process wrote nothing for too long, and was killed. The next one gets twice "
@@ -139,6 +146,9 @@ fetch_explain(const struct core *core)
 		why.number = idle->nodeid;
 	} else if (core->restoring == RESTORE_OWN) {
 		why.text = "The replica makes the first snapshot, with which all replicas begin.";
+	} else if (core->restoring == RESTORE_DUE && state_is_pinned(core)) {
+		why.text = "The callback restore waits for a thread that reads the earlier state "
+		    "for a snapshot or a digest.";
 	} else if (!fetches && loads) {
 		why.text = "The replica restores the snapshot of its directory.";
 	} else if (!fetches && core->restoring == RESTORE_RUNS) {

@@ -83,11 +83,13 @@ enum : uint64_t {
 	HEALTH_HAS_TURN = 32,
 	HEALTH_OFFERS = 64,		/* it has a complete snapshot for any asker */
 	HEALTH_NO_DISPATCH = 128,	/* its program does not begin a snapshot or restore */
+	HEALTH_IN_SNAPSHOT = 256,	/* its program applies nothing until that callback ends */
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */
 enum : uint64_t {
 	NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS, NOTE_COPY_DIGEST,
+	NOTE_REST,	/* no check should begin for `value` nanoseconds */
 };
 
 #define WIRE_SKIPS	16

@@ -20,17 +20,46 @@ flag_read(const bool *flag)
 	return __atomic_load_n(flag, __ATOMIC_RELAXED);
 }
 
+void
+digest_report(struct replica *replica, const void *digest, int len)
+{
+	if (len >= 0 && (size_t) len <= REPLICA_DIGEST_MAX)
+		core_digest_made(&replica->core, digest, (size_t) len);
+}
+
+static int
+digest_call(struct replica *replica, void *digest)
+{
+	SAM_SUSPEND;
+	PIN_OFFER(replica, PIN_DIGEST);
+
+	return replica->digest(replica->context, digest);
+}
+
 static void
 digest_make(struct replica *replica)
 {
+	struct pin *pin = &replica->pins[PIN_DIGEST];
 	uint64_t digest[REPLICA_DIGEST_MAX / sizeof(uint64_t)];
-	const int len = replica->digest(replica->context, digest);
+	const uint64_t begin_ns = clock_now_ns();
+	const int len = digest_call(replica, digest);
+	const uint64_t took_ns = clock_now_ns() - begin_ns;
 
-	if (len < 0 || (size_t) len > sizeof digest)
-		return;
 	shell_lock(replica);
-	core_digest_made(&replica->core, digest, (size_t) len);
+	if (!pin_is_set(pin))
+		digest_report(replica, digest, len);
+	core_on_digest_return(&replica->core, pin_is_set(pin), took_ns, shell_now_ns(replica));
+	if (pin_is_set(pin))
+		pin_start(pin);
 	shell_unlock(replica);
+}
+
+static bool
+restore_call(struct replica *replica, const struct job *job)
+{
+	SAM_SUSPEND;
+
+	return replica->callbacks.restore(replica->context, job->data, job->len) == 0;
 }
 
 static bool
@@ -51,7 +80,7 @@ job_call(struct replica *replica, const struct job *job, const struct replica_st
 	const replica_callbacks_t *calls = &replica->callbacks;
 
 	if (ok && job->kind == JOB_RESTORE)
-		ok = calls->restore(replica->context, job->data, job->len) == 0;
+		ok = restore_call(replica, job);
 	if (ok && job->kind == JOB_APPLY)
 		ok = crash_watch(replica, job,
 		    flag_read(&replica->closing) ? nullptr : job->cookie) == 0;

@@ -108,6 +108,28 @@ disk_sleep(struct replica *replica)
 	disk->sleeps = false;
 }
 
+/* A close waits for that callback or thread anyway. */
+static bool
+snapshot_is_coming(const struct core *core)
+{
+	const bool is_awaited = core->disk.compaction == COMPACTION_RUNS || core->disk.replaced;
+
+	return is_awaited && !core->stopped && (core->offer.in_callback || core->offer.is_pinned);
+}
+
+/* Otherwise a program that is restarted often would never get its snapshot stored. */
+static void
+disk_finish(struct replica *replica)
+{
+	while (shell_now_ns(replica) < replica->core.close.deadline_ns) {
+		if (disk_turn(replica))
+			continue;
+		if (!snapshot_is_coming(&replica->core))
+			return;
+		shell_wait(replica, &replica->ended, JOBS_LOOK_NS);
+	}
+}
+
 /* At the end one turn writes what is left, and another one seals it. */
 static void *
 disk_run(void *argument)
@@ -120,6 +142,7 @@ disk_run(void *argument)
 		if (!disk_turn(replica))
 			disk_sleep(replica);
 	core_flush(&replica->core);
+	disk_finish(replica);
 	(void) disk_turn(replica);
 	disk->store.seal_ns = 0;
 	(void) disk_turn(replica);
@@ -189,6 +212,8 @@ disk_begin(struct replica *replica, int error)
 void
 disk_start(struct replica *replica)
 {
+	SAM_SUSPEND;
+
 	disk_begin(replica, disk_load(replica, &replica->core));
 }
 

@@ -309,6 +309,7 @@ threads_end(struct replica *replica, uint64_t deadline_ns)
 	replica->closed = true;
 	shell_settle(replica);
 	while ((replica->dispatching && !replica_in_callback(replica))
+	    || pins_run_elsewhere(replica)
 	    || (replica->thread_runs && shell_now_ns(replica) < left_ns)
 	    || (directory_is_in_use(replica) && shell_now_ns(replica) < most(left_ns, deadline_ns)))
 		shell_wait(replica, &replica->ended, LEAVE_WAIT_NS);
@@ -363,6 +364,8 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 		    : CS_ERR_BAD_HANDLE;
 	if (client_handle_close(&handles, handle) != CS_OK)
 		return replica_leave(handle, replica, CS_ERR_BAD_HANDLE);
+	SAM_SUSPEND;
+
 	deadline_ns = shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
 	if (mute || replica_in_callback(replica))
 		__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);

@@ -12,6 +12,7 @@
 
 #include <corosync/cmap.h>
 #include <corosync/cpg.h>
+#include <corosync/ipc/sam_suspend.h>
 #include <corosync/ipc/steady.h>
 #include <corosync/quorum.h>
 
@@ -22,6 +23,18 @@ struct making {			/* the program writes a snapshot */
 	pid_t child;		/* 0: no child process does */
 	int file, child_end;	/* the second one belongs to the pipe */
 	struct private_fd pipe;
+};
+
+enum pin_kind { PIN_SNAPSHOT, PIN_DIGEST, PIN_KINDS };
+
+struct pin {			/* a view of the state that a callback has left to a thread */
+	enum pin_kind kind;
+	struct replica *replica;
+	struct pin *outer;	/* of a callback that dispatches this replica */
+	int (*write)(void *view, int fd);
+	int (*compute)(void *view, void *digest);
+	void *view;
+	bool runs;
 };
 
 struct writer {
@@ -102,6 +115,7 @@ struct replica {
 	int batch_count;
 	struct batch batch;		/* `in_jobs` lasts until it has ended */
 	struct making making;
+	struct pin pins[PIN_KINDS];
 	int crash_fd;			/* the directory, which may outlast its thread; -1: none */
 	uint64_t crash_position, skip_position;	/* of the files of suspect_files.h; 0: none */
 	struct unfinished unfinished;
@@ -143,11 +157,16 @@ void shell_announce(struct replica *replica);
 void shell_settle(struct replica *replica);
 /* Carry out JOB_SNAPSHOT. */
 void snapshot_make(struct replica *replica);
-/* Its callback has ended without a child. */
+/* Its callback or thread has ended without a child. */
 void snapshot_end_here(struct replica *replica, bool written);
 /* The pipe of the child is readable, or the replica ends. */
 void snapshot_collect(struct replica *replica);
 bool snapshot_hangs(struct replica *replica);
+/* `len` is what digest() or the function of its pinned view has returned. */
+void digest_report(struct replica *replica, const void *digest, int len);
+/* Runs the function that the callback has set. */
+void pin_start(struct pin *pin);
+bool pins_run_elsewhere(const struct replica *replica);
 /* Run callbacks, and return their number. */
 int jobs_run(struct replica *replica, bool once);
 /* Load the directory and start its thread, or stop the replica. */
@@ -173,6 +192,29 @@ void unfinished_tick(struct replica *replica, uint64_t now_ns);
 void shell_note(const struct core *core, const char *text);
 /* This one gives up the lock while it waits for the daemon.  `cmap` may be 0. */
 void shell_notes_write(struct replica *replica, cmap_handle_t cmap);
+
+/* Without the lock.  The calling thread may pin a view until the end of the block. */
+#define PIN_OFFER(replica, kind) \
+	[[gnu::cleanup(pin_withdraw)]] struct pin *offered_pin = pin_offer(replica, kind)
+struct pin *pin_offer(struct replica *replica, enum pin_kind kind);
+void pin_withdraw(struct pin **pin);
+
+static inline bool
+pin_is_set(const struct pin *pin)
+{
+	return pin->write != nullptr || pin->compute != nullptr;
+}
+
+/* Work that grows with the state keeps the program from its heartbeats.  So SAM's health check is
+ * suspended until the end of the block. */
+#define SAM_SUSPEND \
+	[[gnu::cleanup(sam_suspension_end)]] const bool suspension = (corosync_sam_suspend(), true)
+
+static inline void
+sam_suspension_end(const bool *)
+{
+	corosync_sam_resume();
+}
 
 void *connection_run(void *argument);
 void *snapshot_alloc(size_t bytes);

@@ -152,6 +152,15 @@ snapshot_end_here(struct replica *replica, bool written)
 	snapshot_end(replica, replica->making.file, written);
 }
 
+static int
+snapshot_call(struct replica *replica, int file)
+{
+	SAM_SUSPEND;
+	PIN_OFFER(replica, PIN_SNAPSHOT);
+
+	return replica->callbacks.snapshot(replica->context, file);
+}
+
 void
 snapshot_make(struct replica *replica)
 {
@@ -170,18 +179,23 @@ snapshot_make(struct replica *replica)
 	core_on_snapshot_call(&replica->core);
 	shell_wake(replica);
 	shell_unlock(replica);
-	result = replica->callbacks.snapshot(replica->context, file);
+	result = snapshot_call(replica, file);
 	if (getpid() != parent) {
 		const bool written = result == 0;
 
 		_exit(write(ends[1], &written, sizeof written) < 0 ? 1 : 0);
 	}
 	shell_lock(replica);
+	if (pin_is_set(&replica->pins[PIN_SNAPSHOT])) {
+		core_on_snapshot_return(&replica->core, WRITER_THREAD);
+		pin_start(&replica->pins[PIN_SNAPSHOT]);
+		return;
+	}
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
 	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) {},
 	    WEXITED | WNOHANG | WNOWAIT) == 0;
 	has_forked = is_child || (result > 0 && kill(result, 0) != 0 && errno == ESRCH);
-	core_on_snapshot_return(&replica->core, has_forked);
+	core_on_snapshot_return(&replica->core, has_forked ? WRITER_CHILD : WRITER_CALLBACK);
 	if (!has_forked) {
 		snapshot_end_here(replica, result == 0);
 		return;
