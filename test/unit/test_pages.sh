@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# The guides are all listed and installed, and the links of all pages lead somewhere.  Only NEWS.md
-# speaks of the versions before 0.3.0.  The files and figures that the main pages name exist.
+# The guides are all listed and installed, and the links of all pages lead somewhere.  The pages
+# follow the rules for documents in HACKING.md, as far as a script can tell.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
 cd "$(dirname "$0")/../.." || exit 99
@@ -48,6 +48,16 @@ dead_links()
 		done
 }
 
+# The table in formats.md has the releases.  If it is not found, the empty pattern matches any line.
+named_releases()
+{
+	releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | [0-9a-f]\{7,\} |.*/\1/p' \
+	    docs/developers/formats.md | sed 's/\./\\./g; s/^/(^|[^0-9.])/')
+	{ pages && echo man/*.[0-9]; } | tr ' ' '\n' |
+		grep -v -x -e ./NEWS.md -e docs/developers/formats.md -e 'test/.*' |
+		xargs grep -n -E -e "$releases"
+}
+
 # Prints each paragraph of code that gives a replica a directory, and turns wait_if_lost off.
 # Rows of tables describe single options.
 unguarded_directories()
@@ -85,8 +95,8 @@ stray_figures()
 ok "the index lists each guide" is_silent unlisted
 ok "each guide and picture is installed" is_silent uninstalled
 ok "each link leads to a file and a heading" is_silent dead_links
-ok "no page for users names an old version" is_silent \
-    grep -E '(^|[^0-9.])0\.[12]\.0' README.md docs/*.md man/*.[0-9]
+ok "only NEWS.md and formats.md name a release" is_silent named_releases
+ok "the product has one name" is_silent grep -i 'this corosync' ./*.md docs/*.md man/*.[0-9]
 ok "no example with a directory turns wait_if_lost off" is_silent unguarded_directories
 ok "the files and commands that the main pages name exist" is_silent missing_files
 ok "the figures of the README are those of performance.md" is_silent stray_figures
