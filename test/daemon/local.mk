@@ -6,6 +6,7 @@ daemon_scripts = test/daemon/test_cmap_tools.sh test/daemon/test_daemon.sh \
 	test/daemon/test_scripts.sh
 daemon_scripts += test/daemon/test_names.sh test/daemon/test_refusals.sh
 daemon_scripts += test/daemon/test_backups.sh test/daemon/test_replica_ends.sh
+daemon_scripts += test/daemon/test_replica_pins.sh
 daemon_scripts += test/daemon/test_habits.sh test/daemon/test_watchdog_feed.sh
 TESTS += $(daemon_scripts)
 EXTRA_DIST += $(daemon_scripts) test/daemon/throw.cc

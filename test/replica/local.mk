@@ -50,3 +50,6 @@ check_PROGRAMS += test/replica/test_housekeeping
 test_replica_test_housekeeping_SOURCES = test/replica/test_housekeeping.c test/replica/stage.c
 test_replica_test_housekeeping_LDADD = libreplicaparts.la
 TESTS += test/replica/test_housekeeping
+check_PROGRAMS += test/replica/pinning
+test_replica_pinning_SOURCES = test/replica/pinning.c
+test_replica_pinning_LDADD = libcorosync_replica.la libsam.la
