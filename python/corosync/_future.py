@@ -21,14 +21,17 @@ from concurrent.futures import Future, InvalidStateError
 from typing import Any
 
 from ._faults import deferred_refuse
-from ._owner import Owner, WouldTimeOutError
+from ._owner import Owner, StrandedError
 from ._source import ANSWER_TIME, deadline_from, time_left
 from ._worker import Latch, Result
-from .errors import BadOperationError
+from .errors import CS_ERR_TIMEOUT, OutcomeUnknownError
 
 
 class CommandFuture(Future[Result]):
-    """The outcome of a command.  It cannot be cancelled, as a command cannot be taken back."""
+    """The outcome of a command.  It cannot be cancelled, as a command cannot be taken back.
+
+    A wait that times out raises `OutcomeUnknownError`, because the command may still be applied.
+    """
 
     def __init__(self, owner: Owner) -> None:
         # The constructor of Future would only make what this class replaces.
@@ -55,12 +58,12 @@ class CommandFuture(Future[Result]):
 
     def exception(self, timeout: float | None = None) -> BaseException | None:
         deadline = deadline_from(timeout)
-        refusal = BadOperationError if timeout is None else WouldTimeOutError
         # The wait comes first, because the command may have been applied just before reading().
         while not self._finished.wait(time_left(deadline, ANSWER_TIME)):
             if time_left(deadline) == 0:
-                raise TimeoutError
-            if (error := self._owner.obstacle(refusal=refusal)) is not None:
+                raise OutcomeUnknownError(self._owner.what, CS_ERR_TIMEOUT,
+                                          f"{OutcomeUnknownError.reason}: it is still open")
+            if (error := self._owner.obstacle(refusal=StrandedError)) is not None:
                 raise error
         return self._exception
 

@@ -11,13 +11,9 @@ from collections.abc import Callable
 from typing import Any
 
 from ._owner import Owner
-from .errors import BadOperationError, OutcomeUnknownError
+from .errors import BadOperationError
 
 STANDSTILL_TIME = 10.0
-
-
-class StrandedError(BadOperationError, OutcomeUnknownError):
-    """The command was submitted, but the loop that would learn its outcome does not run."""
 
 
 def _is_current(loop: asyncio.AbstractEventLoop) -> bool:

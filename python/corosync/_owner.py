@@ -12,14 +12,14 @@ import os
 import threading
 from typing import TYPE_CHECKING, Any
 
-from .errors import BadHandleError, BadOperationError, CorosyncError
+from .errors import BadHandleError, BadOperationError, CorosyncError, OutcomeUnknownError
 
 if TYPE_CHECKING:
     from asyncio import AbstractEventLoop
 
 
-class WouldTimeOutError(BadOperationError, TimeoutError):
-    """The wait for a future could only end with its timeout, which the program may expect."""
+class StrandedError(BadOperationError, OutcomeUnknownError):
+    """The command was submitted, but the thread or loop that would learn its outcome cannot run."""
 
 
 class Owner:

@@ -17,9 +17,9 @@ from typing import Any, Generic, Self, TypeVar
 
 from . import database, group, quorum
 from ._leader import TaskWork
-from ._loops import Standstill, StrandedError, Turns, call_in, settle
+from ._loops import Standstill, Turns, call_in, settle
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Machine
-from ._owner import Owner
+from ._owner import Owner, StrandedError
 from ._program import Data, Directory, Program, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
@@ -359,7 +359,7 @@ class Replica(Generic[Result]):
         """Have all replicas apply the command, and return the value of `apply(data)` here.
 
         After `timeout` seconds it raises `NotAppliedError` or `OutcomeUnknownError`.  The outcome
-        of a cancelled call is unknown.
+        of a cancelled call is unknown, also if `asyncio.timeout()` has cancelled it.
         """
         return await (await self.begin(data, timeout))
 

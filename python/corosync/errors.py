@@ -252,9 +252,13 @@ class NotAppliedError(TryAgainError):
     reason = "the request was not applied"
 
 
-class OutcomeUnknownError(TimedOutError):
-    """The command is applied once by all replicas, or by none.  A read after a barrier tells."""
+class OutcomeUnknownError(CorosyncError):
+    """The command is applied once by all replicas, or by none.  A read after a barrier tells.
 
+    This is no `TimeoutError`, because a program that retries after one could apply it twice.
+    """
+
+    name = "CS_ERR_TIMEOUT"
     reason = "it is unknown whether the request is applied"
 
 

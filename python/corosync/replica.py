@@ -103,7 +103,8 @@ class Replica(Generic[Result]):
         """Have all replicas apply the command, and return the value of `apply(data)` here.
 
         When the call returns, a majority has the command.  Otherwise it raises, after `timeout`
-        seconds, `NotAppliedError` or `OutcomeUnknownError`.  Both are a `TimeoutError`.
+        seconds, `NotAppliedError` or `OutcomeUnknownError`.  Only the first is a `TimeoutError`,
+        and only after it may every command be submitted again.
         """
         result: Result = self._request(to_bytes(data), timeout)
         return result

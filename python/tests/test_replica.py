@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import multiprocessing
 import os
 import signal
@@ -14,6 +15,7 @@ import tempfile
 import threading
 import time
 import unittest
+import warnings
 from collections.abc import Callable
 from typing import Any
 from unittest import mock
@@ -218,6 +220,30 @@ class ReplicaTest(unittest.TestCase):
         go.set()
         with replica.reading(PATIENCE):
             self.assertEqual(self.state.text, b"a")
+
+    def test_a_retry_after_a_timeout_error_applies_nothing_twice(self) -> None:
+        def retried(call: Callable[[], object]) -> None:
+            for _ in range(3):
+                with contextlib.suppress(TimeoutError):
+                    call()
+
+        replica = self.start()
+        replica.barrier(PATIENCE)
+        go = threading.Event()
+        self.state.before_apply = lambda _: go.wait(PATIENCE)
+        with replica.reading():
+            self.assertRaises(OutcomeUnknownError, retried, lambda: replica.begin(b"a").result(1))
+        for call in (lambda: replica.submit(b"b", 0.1), lambda: replica.begin(b"c").result(0),
+                     lambda: replica.begin(b"d").exception(0.1)):
+            self.assertRaises(OutcomeUnknownError, retried, call)
+        go.set()
+        with replica.reading(PATIENCE):
+            self.assertRegex(self.state.text, b"^ab?cd$")
+
+    def test_the_child_is_forked_without_a_warning(self) -> None:
+        self.enterContext(warnings.catch_warnings(action="error"))
+        replica = self.start(fork=True, directory=self.enterContext(tempfile.TemporaryDirectory()))
+        self.assertEqual(replica.submit(b"a", PATIENCE), 1)
 
     def test_reading_may_end_in_another_thread(self) -> None:
         def block():

@@ -183,8 +183,8 @@ def mixed_futures(_name, when):
     with replica.reading():
         future = replica.begin(b"a")
         assert futures.wait([future], 0.3, when).not_done == {future}
-        expect(TimeoutError, future.result, 0)
-        expect(TimeoutError, future.result, 0.5)
+        expect(corosync.OutcomeUnknownError, future.result, 0)
+        expect(corosync.OutcomeUnknownError, future.result, 0.5)
 
 
 @context({"all": futures.wait, "as_completed": lambda fs: list(futures.as_completed(fs)),
