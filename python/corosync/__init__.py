@@ -27,6 +27,8 @@ from .group import Group, GroupEvent, Member, Membership, Message, QuorumGroup, 
 from .quorum import Quorum, QuorumState, VoteFlags, VoteInfo, Votes
 from .replica import Replica
 
+__version__ = "0.7.0"
+
 __all__ = [
     "AccessError", "BadFlagsError", "BadHandleError", "BadOperationError", "BusyError", "Change",
     "ChangeKind", "Changes", "ContextNotFoundError", "CorosyncError", "Database", "ExistError",

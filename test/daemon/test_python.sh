@@ -7,7 +7,7 @@
 . "$(dirname "$0")/../support/daemon.sh"
 . "$top/test/support/gevent.sh"
 python=${PYTHON:-python3}
-"$python" -c 'import ctypes, sys; sys.exit(sys.version_info < (3, 9))' 2> /dev/null ||
+"$python" -c 'import ctypes, sys; sys.exit(sys.version_info < (3, 11))' 2> /dev/null ||
 	skip_all "No recent Python with ctypes is installed."
 LD_LIBRARY_PATH=$(pwd)/.libs
 PYTHONPATH=$top/python
@@ -32,6 +32,60 @@ if gevent_find "the classes under gevent"; then
 	tail -n 3 "$dir/out"
 fi
 
+# Runs the manual's command of pip that matches, without a network.
+manual_pip()		# PATTERN
+{
+	command=$(sed -n "/$1/s|^    pip ||p" "$top/docs/python.md" |
+	    sed "s|git+URL|git+file://$dir/source|")
+	[ -n "$command" ] && (cd "$dir/source" && PIP_NO_INDEX=1 PIP_NO_CACHE_DIR=1 PYTHONPATH='' \
+	    sh -c "\"\$0\" -m pip $command --no-build-isolation" "$builder")
+}
+
+archive_install()
+{
+	(cd "$dir/source/python" && "$builder" -c \
+	    'from setuptools import build_meta; build_meta.build_sdist("..")') &&
+	    PYTHONPATH='' "$builder" -m pip install --no-index --no-cache-dir --no-build-isolation \
+	    "$dir"/source/corosync-*.tar.gz
+}
+wheel_install() { manual_pip 'pip wheel' && manual_pip 'install.*whl'; }
+git_install()
+{
+	git init -q "$dir/source" && git -C "$dir/source" add python &&
+	    git -C "$dir/source" -c user.name=test -c user.email=test@localhost \
+	    -c commit.gpgsign=false commit -q -m python && manual_pip git+URL
+}
+
+# The installed package has all files, and runs a replica outside of the source tree.
+installs()		# archive, wheel or git
+(
+	export PIP_TARGET="$dir/$1"
+	rm -rf "$dir/source"
+	mkdir "$dir/source" && cp -R "$top/python" "$dir/source" && "${1}_install" &&
+	    diff -r -x __pycache__ "$top/python/corosync" "$PIP_TARGET/corosync" &&
+	    cmp "$top/LICENSE" "$(find "$PIP_TARGET"/*.dist-info -name LICENSE)" &&
+	    cd / && PYTHONPATH=$PIP_TARGET "$python" -c '
+import importlib.metadata, os, corosync, corosync.aio
+assert corosync.__file__.startswith(os.environ["PIP_TARGET"]), corosync.__file__
+assert importlib.metadata.version("corosync") == corosync.__version__
+with corosync.Replica(os.path.basename(os.environ["PIP_TARGET"]), apply=len, snapshot=bytes,
+                      restore=len, replicas=1) as replica:
+    assert replica.submit(b"abc", 120) == 3'
+)
+
+# Without a network, pip builds with the setuptools of its own interpreter.
+can_build() { "$1" -c 'import setuptools, wheel, pip' 2> /dev/null; }
+builder=$python
+can_build "$builder" || builder=/usr/bin/python3
+if can_build "$builder"; then
+	for way in archive wheel git; do
+		[ $way != git ] || case_needs git "the installation from a git URL" || continue
+		installs $way > "$dir/out" 2>&1 || fail "the installation from: $way" "$dir/out"
+	done
+else
+	skip "the installation" "pip, setuptools or wheel is not installed."
+fi
+
 # The program of docs/first-program.md runs as it stands there, and ends when the daemon does.
 sed -n '/^```python$/,/^```$/p' "$top/docs/first-program.md" | grep -v '^```' > "$dir/first.py"
 "$python" "$dir/first.py" > "$dir/first" 2>&1 &
@@ -48,47 +102,5 @@ awk -v out="$dir/example" '/^```python$/ { file = out (++count) ".py"; next } /^
 if case_needs mypy "the types in the examples"; then
 	(cd "$top/python" && mypy --cache-dir "$dir/mypy" "$dir"/*.py) > "$dir/out" 2>&1 ||
 		fail "mypy" "$dir/out"
-fi
-
-# Runs the guide's command with the URL of a local repository.
-git_install()
-{
-	command=$(sed -n "s|^    pip \(install .*git+\)URL|\1file://$dir/repository|p" \
-	    "$top/docs/python.md")
-	git init -q "$dir/repository" && cp -R "$top/python" "$dir/repository" &&
-	    git -C "$dir/repository" add python &&
-	    git -C "$dir/repository" -c user.name=test -c user.email=test@localhost \
-	    -c commit.gpgsign=false commit -q -m python &&
-	    PIP_NO_INDEX=1 PIP_NO_CACHE_DIR=1 PIP_TARGET=$dir/cloned PYTHONPATH='' \
-	    sh -c "\"\$0\" -m pip $command --no-build-isolation" "$builder" &&
-	    diff -r -x __pycache__ "$top/python/corosync" "$dir/cloned/corosync"
-}
-
-# setuptools writes into the source directory, so it gets a copy.
-archive_make()
-{
-	cp -R "$top/python" "$dir/source" && (cd "$dir/source" && "$builder" -c \
-	    'from setuptools import build_meta; build_meta.build_sdist("..")')
-}
-
-# Without a network, pip builds with the setuptools of its own interpreter.
-can_build() { "$1" -c 'import setuptools, wheel, pip' 2> /dev/null; }
-builder=$python
-can_build "$builder" || builder=/usr/bin/python3
-if can_build "$builder"; then
-	archive_make > "$dir/out" 2>&1 || fail "the source archive" "$dir/out"
-	PYTHONPATH='' "$builder" -m pip install --no-index --no-cache-dir --no-build-isolation \
-	    --target "$dir/installed" "$dir"/corosync-*.tar.gz > "$dir/out" 2>&1 ||
-		fail "pip" "$dir/out"
-	cmp "$top/LICENSE" "$(find "$dir"/installed/*.dist-info -name LICENSE)" ||
-		fail "the package has no licence"
-	(cd / && PYTHONPATH=$dir/installed "$python" -c 'import corosync, importlib.metadata as m
-assert corosync.__file__.startswith("'"$dir"'"), corosync.__file__
-assert m.version("corosync")') || fail "the installed package"
-	if case_needs git "the installation from a git URL"; then
-		git_install > "$dir/out" 2>&1 || fail "pip with a git URL" "$dir/out"
-	fi
-else
-	skip "the installation" "pip, setuptools or wheel is not installed."
 fi
 checks_end

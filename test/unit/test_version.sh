@@ -17,7 +17,7 @@ version=$(configured < configure.ac)
 agrees debian/changelog 'cluster-executive (3\.99+\(.*\)-[0-9]*) .*'
 agrees packaging/corosync.spec '%global executive \(.*\)'
 agrees packaging/corosync.spec '\* .* - 3\.99+\(.*\)-[0-9]*'
-agrees python/pyproject.toml 'version = "\(.*\)"'
+agrees python/corosync/__init__.py '__version__ = "\(.*\)"'
 agrees NEWS.md '## Upgrading to \(.*\)'
 
 # Prints the first two lines of text in a version's part of NEWS.md.
