@@ -491,17 +491,14 @@ cmap_request(void *instance, struct cs_conn *conn, const struct cs_request *requ
 }
 
 static void
-cmap_deliver(void *instance, uint32_t node_id, uint64_t, const void *, size_t len)
+cmap_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_t len)
 {
-	const struct cmap *cmap = instance;
+	struct cmap *cmap = instance;
 
+	if (cmap_ends_deliver(cmap, data, len))
+		return;
 	cmap->ops->log(cmap->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
 	    " is of a later version, ignoring it", len, node_id);
-}
-
-static void
-cmap_confchg(void *, const struct cs_configuration *)
-{
 }
 
 static void
@@ -529,7 +526,8 @@ const struct cs_engine cs_engine_descriptor = {
 	.conn_close = cmap_conn_close,
 	.request = cmap_request,
 	.deliver = cmap_deliver,
-	.confchg = cmap_confchg,
+	.confchg = cmap_ends_confchg,
+	.room = cmap_ends_send,
 	.dump = cmap_dump,
 	.expire = cmap_expire,
 	.changed = cmap_changed,

@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Remembers on disk which replicas have had a state on this node, so that they can tell a lost
- * state from a first start, and their last history from another one.
+ * state from a first start, and their last history from another one.  The end of a history that
+ * was closed cleanly goes to all daemons, and again into each new ring.
  * <corosync/ipc/cmap_wire.h> describes the keys.
  */
 #include <endian.h>
@@ -19,16 +20,18 @@
 #define HASH_HALF	UINT64_C(0xffffffff00000000)
 
 /* Each file has these little-endian words, and then one for each name.  In the first file that is
- * the hash of its key.  In the second one it is half of that hash and the history. */
+ * the hash of its key.  In the others it is half of that hash and a history.  A message is the
+ * file of the ends from its format on. */
 enum { WORD_SUM, WORD_FORMAT, WORD_GAPS, WORD_KEYS };
 enum { GAP_DAMAGE = 1, GAP_OVERFLOW = 2 };
 
 static const struct {
 	const char *name;
-	uint64_t format;		/* "replbgn" or "replorg", and the number 1 */
+	uint64_t format;		/* "replbgn", "replorg" or "replend", and 1 */
 } kinds[CMAP_BEGUN_FILES] = {
 	[CMAP_BEGUN_NAMES] = { "cmap.replicas", UINT64_C(0x016e67626c706572) },
 	[CMAP_BEGUN_ORIGINS] = { "cmap.origins", UINT64_C(0x0167726f6c706572) },
+	[CMAP_BEGUN_ENDS] = { "cmap.ends", UINT64_C(0x01646e656c706572) },
 };
 
 /* --- the files ----------------------------------------------------------------------------- */
@@ -106,15 +109,24 @@ cmap_begun_init(struct cmap *cmap)
 		names->word[WORD_GAPS] |= htole64(GAP_OVERFLOW);
 }
 
+static bool
+file_is_due(const struct cmap_begun_file *file)
+{
+	return file->tried < file->changed;
+}
+
 /* The host writes one file at a time, so the one that was tried longest ago goes first. */
 static void
 files_write(struct cmap *cmap)
 {
 	struct cmap_begun *begun = &cmap->begun;
 	const struct cmap_begun_file *files = begun->file;
-	const int first = files[CMAP_BEGUN_ORIGINS].tried < files[CMAP_BEGUN_NAMES].tried
-	    ? CMAP_BEGUN_ORIGINS : CMAP_BEGUN_NAMES;
+	int first = 0;
 
+	for (int kind = 1; kind < CMAP_BEGUN_FILES; kind++)
+		if (file_is_due(&files[kind])
+		    && (!file_is_due(&files[first]) || files[kind].tried < files[first].tried))
+			first = kind;
 	for (int i = 0; i < CMAP_BEGUN_FILES; i++) {
 		const int kind = (first + i) % CMAP_BEGUN_FILES;
 		struct cmap_begun_file *file = &begun->file[kind];
@@ -123,7 +135,7 @@ files_write(struct cmap *cmap)
 		/* With polled keys the timer runs already. */
 		if (file->kept < file->changed && LIST_EMPTY(&cmap->polled))
 			cmap->ops->timer(cmap->host, cmap->ops->now_ns(cmap->host) + RETRY_NS);
-		if (begun->writing != nullptr || file->tried >= file->changed)
+		if (begun->writing != nullptr || !file_is_due(file))
 			continue;
 		file->word[WORD_SUM] = words_sum(file);
 		file->tried = begun->serial;
@@ -179,6 +191,86 @@ change_is_pending(const struct cmap_begun *begun, uint64_t serial)
 	return false;
 }
 
+/* --- the ends ------------------------------------------------------------------------------ */
+
+/* The last history of this node is the one that has ended. */
+static bool
+end_is_own(const struct cmap_begun *begun, uint64_t end)
+{
+	const struct cmap_begun_file *origins = &begun->file[CMAP_BEGUN_ORIGINS];
+
+	return word_find(origins, end, UINT64_MAX) < origins->count;
+}
+
+/* Each name has one end, and none displaces one that this node needs itself.  Returns
+ * CMAP_BEGUN_WORDS if there is no place. */
+static size_t
+end_place(const struct cmap_begun *begun, uint64_t end)
+{
+	const struct cmap_begun_file *ends = &begun->file[CMAP_BEGUN_ENDS];
+	size_t i = word_find(ends, end & HASH_HALF, HASH_HALF);
+
+	if (i < ends->count)
+		return end_is_own(begun, le64toh(ends->word[i])) ? CMAP_BEGUN_WORDS : i;
+	if (i < CMAP_BEGUN_WORDS || !end_is_own(begun, end))
+		return i;
+	for (i = WORD_KEYS; i < ends->count && end_is_own(begun, le64toh(ends->word[i]));)
+		i++;
+	return i;
+}
+
+static void
+end_take(struct cmap_begun *begun, uint64_t end)
+{
+	struct cmap_begun_file *ends = &begun->file[CMAP_BEGUN_ENDS];
+	size_t i;
+
+	if (word_find(ends, end, UINT64_MAX) < ends->count)
+		return;
+	if ((i = end_place(begun, end)) == CMAP_BEGUN_WORDS)
+		return;
+	ends->count += i == ends->count;
+	ends->word[i] = htole64(end);
+	ends->changed = ++begun->serial;
+}
+
+void
+cmap_ends_send(void *instance)
+{
+	struct cmap *cmap = instance;
+	struct cmap_begun_file *ends = &cmap->begun.file[CMAP_BEGUN_ENDS];
+	const struct iovec message = { &ends->word[WORD_FORMAT],
+	    (ends->count - WORD_FORMAT) * sizeof(uint64_t) };
+
+	if (!cmap->begun.ends_are_due || ends->count == WORD_KEYS)
+		return;
+	if (cmap->ops->multicast(cmap->host, CS_AGREED, &message, 1) == 0)
+		cmap->begun.ends_are_due = false;
+}
+
+/* A node that returns may have missed an end. */
+void
+cmap_ends_confchg(void *instance, const struct cs_configuration *)
+{
+	((struct cmap *) instance)->begun.ends_are_due = true;
+}
+
+bool
+cmap_ends_deliver(struct cmap *cmap, const void *data, size_t len)
+{
+	uint64_t word[CMAP_BEGUN_WORDS] = {};
+
+	if (len % sizeof *word != 0 || len > sizeof word - WORD_FORMAT * sizeof *word)
+		return false;
+	memcpy(&word[WORD_FORMAT], data, len);
+	if (word[WORD_FORMAT] != htole64(kinds[CMAP_BEGUN_ENDS].format))
+		return false;
+	for (size_t i = WORD_KEYS; i < WORD_FORMAT + len / sizeof *word; i++)
+		end_take(&cmap->begun, le64toh(word[i]));
+	files_write(cmap);
+	return true;
+}
+
 /* --- the keys ------------------------------------------------------------------------------ */
 
 static bool
@@ -191,7 +283,7 @@ bool
 cmap_begun_has(const char *key)
 {
 	return key_begins(key, CMAP_BEGUN_PREFIX) || key_begins(key, CMAP_ORIGIN_PREFIX)
-	    || strcmp(key, CMAP_OVERFLOW_KEY) == 0;
+	    || key_begins(key, CMAP_ENDED_PREFIX) || strcmp(key, CMAP_OVERFLOW_KEY) == 0;
 }
 
 static uint64_t
@@ -200,16 +292,24 @@ key_hash(const char *key)
 	return hash_bytes(key, strlen(key));
 }
 
-static uint32_t
-origin_get(const struct cmap_begun *begun, const char *name)
+static uint64_t
+name_hash(const char *name)
 {
-	const struct cmap_begun_file *origins = &begun->file[CMAP_BEGUN_ORIGINS];
 	char key[CMAP_WIRE_KEY_MAX + 1];
-	size_t i;
 
 	(void) snprintf(key, sizeof key, CMAP_BEGUN_PREFIX "%s", name);
-	i = word_find(origins, hash_half(key_hash(key)), HASH_HALF);
-	return i < origins->count ? (uint32_t) le64toh(origins->word[i]) : 0;
+	return key_hash(key);
+}
+
+static int
+history_get(struct cmap_begun *begun, int kind, const char *name, struct cs_value *ret_value)
+{
+	const struct cmap_begun_file *file = &begun->file[kind];
+	const size_t i = word_find(file, hash_half(name_hash(name)), HASH_HALF);
+
+	begun->history = i < file->count ? (uint32_t) le64toh(file->word[i]) : 0;
+	*ret_value = (struct cs_value) { CS_VALUE_UINT32, &begun->history, sizeof begun->history };
+	return 0;
 }
 
 /* A missing key proves something only if the file can be written, has room, and was never lost. */
@@ -241,12 +341,12 @@ cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value)
 	struct cmap_begun *begun = &cmap->begun;
 	const uint64_t gaps = le64toh(begun->file[CMAP_BEGUN_NAMES].word[WORD_GAPS]);
 
-	if (key_begins(key, CMAP_ORIGIN_PREFIX)) {
-		begun->origin = origin_get(begun, key + strlen(CMAP_ORIGIN_PREFIX));
-		*ret_value = (struct cs_value) { CS_VALUE_UINT32, &begun->origin,
-		    sizeof begun->origin };
-		return 0;
-	}
+	if (key_begins(key, CMAP_ORIGIN_PREFIX))
+		return history_get(begun, CMAP_BEGUN_ORIGINS, key + strlen(CMAP_ORIGIN_PREFIX),
+		    ret_value);
+	if (key_begins(key, CMAP_ENDED_PREFIX))
+		return history_get(begun, CMAP_BEGUN_ENDS, key + strlen(CMAP_ENDED_PREFIX),
+		    ret_value);
 	*ret_value = (struct cs_value) { CS_VALUE_UINT8, &begun->answer, sizeof begun->answer };
 	if (key_begins(key, CMAP_BEGUN_PREFIX))
 		return name_get(cmap, key);
@@ -254,16 +354,25 @@ cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value)
 	return 0;
 }
 
+/* Returns 0 for a value of another type. */
+static uint32_t
+value_history(const struct cs_value *value)
+{
+	uint32_t history = 0;
+
+	if (value->type == CS_VALUE_UINT32 && value->len == sizeof history)
+		memcpy(&history, value->data, sizeof history);
+	return history;
+}
+
 /* True: the origin of that name has changed. */
 static bool
 origin_set(struct cmap_begun_file *origins, uint64_t hash, const struct cs_value *value)
 {
 	const size_t i = word_find(origins, hash_half(hash), HASH_HALF);
-	uint32_t origin = 0;
+	const uint32_t origin = value_history(value);
 	uint64_t word;
 
-	if (value->type == CS_VALUE_UINT32 && value->len == sizeof origin)
-		memcpy(&origin, value->data, sizeof origin);
 	if (origin == 0 || i == CMAP_BEGUN_WORDS)
 		return false;
 	word = htole64(hash_half(hash) | origin);
@@ -287,6 +396,25 @@ name_refuse(struct cmap *cmap)
 	return -ENOSPC;
 }
 
+/* A node can end only the history that it has had last.  The key of the name shows the write. */
+static int
+end_set(struct cmap *cmap, const char *name, const struct cs_value *value)
+{
+	struct cmap_begun *begun = &cmap->begun;
+	const struct cmap_begun_file *names = &begun->file[CMAP_BEGUN_NAMES];
+	const size_t i = word_find(names, name_hash(name), UINT64_MAX);
+	const uint64_t end = hash_half(name_hash(name)) | value_history(value);
+
+	if (i == names->count || !end_is_own(begun, end))
+		return -EINVAL;
+	end_take(begun, end);
+	begun->name_serial[i] = begun->serial;
+	files_write(cmap);
+	begun->ends_are_due = true;
+	cmap_ends_send(cmap);
+	return 0;
+}
+
 /* Each client may run a replica, so this needs no right to change keys. */
 int
 cmap_begun_set(struct cmap *cmap, const char *key, const struct cs_value *value)
@@ -296,6 +424,8 @@ cmap_begun_set(struct cmap *cmap, const char *key, const struct cs_value *value)
 	struct cmap_begun_file *origins = &begun->file[CMAP_BEGUN_ORIGINS];
 	const size_t i = word_find(names, key_hash(key), UINT64_MAX);
 
+	if (key_begins(key, CMAP_ENDED_PREFIX))
+		return end_set(cmap, key + strlen(CMAP_ENDED_PREFIX), value);
 	if (!key_begins(key, CMAP_BEGUN_PREFIX))
 		return -EACCES;
 	if (i == CMAP_BEGUN_WORDS)
@@ -317,7 +447,8 @@ cmap_begun_delete(struct cmap *cmap, const struct cs_conn *conn, const char *key
 	struct cmap_begun_file *names = &begun->file[CMAP_BEGUN_NAMES];
 	const size_t i = word_find(names, key_hash(key), UINT64_MAX);
 
-	if (!cmap->ops->conn_may_change(cmap->host, conn) || key_begins(key, CMAP_ORIGIN_PREFIX))
+	if (!cmap->ops->conn_may_change(cmap->host, conn) || key_begins(key, CMAP_ORIGIN_PREFIX)
+	    || key_begins(key, CMAP_ENDED_PREFIX))
 		return -EACCES;
 	if (strcmp(key, CMAP_OVERFLOW_KEY) == 0) {
 		names->word[WORD_GAPS] &= ~htole64(GAP_OVERFLOW);

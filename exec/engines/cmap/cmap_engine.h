@@ -49,13 +49,14 @@ struct cmap_begun_file {
 	int error;			/* of the last write */
 };
 
-enum { CMAP_BEGUN_NAMES, CMAP_BEGUN_ORIGINS, CMAP_BEGUN_FILES };
+enum { CMAP_BEGUN_NAMES, CMAP_BEGUN_ORIGINS, CMAP_BEGUN_ENDS, CMAP_BEGUN_FILES };
 struct cmap_begun {
 	struct cmap_begun_file file[CMAP_BEGUN_FILES];
 	struct cmap_begun_file *writing;	/* NULL between writes */
 	uint64_t serial, name_serial[CMAP_BEGUN_WORDS];	/* the last change, and that of a name */
-	uint32_t origin;
+	uint32_t history;
 	uint8_t answer;
+	bool ends_are_due;			/* for the other daemons */
 };
 
 struct cmap {
@@ -96,6 +97,10 @@ int cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_valu
 int cmap_begun_set(struct cmap *cmap, const char *key, const struct cs_value *value);
 int cmap_begun_delete(struct cmap *cmap, const struct cs_conn *conn, const char *key);
 void cmap_begun_retry(struct cmap *cmap);
+void cmap_ends_send(void *instance);
+void cmap_ends_confchg(void *instance, const struct cs_configuration *configuration);
+/* False: the message is of another kind. */
+[[nodiscard]] bool cmap_ends_deliver(struct cmap *cmap, const void *data, size_t len);
 
 int cmap_note_get(struct cs_value *ret_value);
 int cmap_note_set(struct cmap *cmap, const struct cs_conn *conn, const struct cs_value *value);

@@ -23,6 +23,9 @@ enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
 /* If that key is set to a uint32 other than 0, this one has that number from then on, and until
  * then 0.  It names the history of the replica. */
 #define CMAP_ORIGIN_PREFIX	"replica.origin."
+/* The last replica of a history in memory sets this key to the value of that one when it closes.
+ * The daemons pass the number on to each other, and keep it on disk.  A read gives it, or 0. */
+#define CMAP_ENDED_PREFIX	"replica.ended."
 /* A uint8, which is 1 if a name may have been refused for lack of room.  Deletion resets it. */
 #define CMAP_OVERFLOW_KEY	"replica.overflow"
 /* Each client may set this key to a text, which goes to the log with the client's user.  A read
