@@ -36,6 +36,7 @@ typedef uint64_t replica_handle_t;
 #define REPLICA_GROUP_PREFIX	"replica:"	/* with the name, this is the process group */
 #define REPLICA_DIGEST_MAX	64u		/* bytes of a digest */
 #define REPLICA_CLOSE_MS	30000		/* the timeout of replica_finalize() */
+#define REPLICA_OFF		2u		/* for an option that is on by default */
 
 /* The symbols of these two functions have a number, which names the layout of their structures. */
 #define replica_initialize	replica_initialize_2
@@ -71,7 +72,7 @@ typedef enum {
 /* How the history began that the state belongs to. */
 typedef enum {
 	REPLICA_START_NONE = 0,		/* there is no state yet, or its start is not recorded */
-	REPLICA_START_FIRST = 1,	/* the nodes of the replicas have had no earlier state */
+	REPLICA_START_FIRST = 1,	/* there was no earlier state, or it was closed cleanly */
 	REPLICA_START_LOST = 2,		/* an earlier state was lost, and this one began empty */
 	REPLICA_START_OPERATOR = 3,	/* from a survivor or a backup */
 	REPLICA_START_UNKNOWN = 4	/* it began empty, and a node cannot tell FIRST from LOST */
@@ -141,11 +142,11 @@ struct replica_options {
 	__extension__ union {
 		uint32_t reserved[5];	/* must be zero behind the next members */
 		__extension__ struct {
-			/* 1: when an earlier state is lost, do not begin empty, but wait for the
-			 * directories or for an operator.  Use this with a directory. */
+			/* By default, or with 1, replicas whose earlier state is lost wait for
+			 * their directories or for an operator.  REPLICA_OFF: they begin empty,
+			 * which suits a cache. */
 			uint32_t wait_if_lost;
-			/* 1: replica_close() of a leader calls changed() before another replica
-			 * leads.  Otherwise stop acting as the leader before that call. */
+			/* 0 or 1.  It has no effect. */
 			uint32_t changed_on_close;
 		};
 	};
@@ -163,18 +164,21 @@ struct replica_options {
 
 /* Start a replica.  At the first start all take the state of one of them, through restore().
  * `callbacks` and `options` are copied, and `options` may be NULL.  The call also succeeds while no
- * daemon runs.  CS_ERR_NAME_TOO_LONG.  CS_ERR_NO_RESOURCES: no descriptor or thread is free. */
+ * daemon runs.  CS_ERR_NAME_TOO_LONG.  CS_ERR_NO_RESOURCES: no descriptor or thread is free.
+ * CS_ERR_EXIST: the process runs a replica of this name at the same daemon. */
 cs_error_t replica_initialize(replica_handle_t *handle, const char *name,
     const replica_callbacks_t *callbacks, const struct replica_options *options, void *context);
 
 /* Hand over the lead, wait at most `timeout_ms` until the others can do without this replica, and
- * leave.  If they need its state, the call runs apply(), restore() and snapshot() meanwhile, so
- * free the state only afterwards.  Open requests get no done(): their outcome is unknown.  The call
- * waits for a callback that runs in another thread.  `closed` may be NULL. */
+ * leave.  A leader first gets changed(), and no other replica leads until that has returned or the
+ * lease has ended.  If the others need its state, the call also runs apply(), restore() and
+ * snapshot(), so free the state only afterwards.  Open requests get no done(): their outcome is
+ * unknown.  The call waits for a callback that runs in another thread.  `closed` may be NULL. */
 cs_error_t replica_close(replica_handle_t handle, int timeout_ms, replica_closed_t *closed);
 
 /* Like replica_close() with REPLICA_CLOSE_MS, but no callback begins.  So it cannot hand its state
- * to a new replica.  The same holds for replica_close() in a callback. */
+ * to a new replica, and the next leader waits for its lease.  The same holds for replica_close() in
+ * a callback. */
 cs_error_t replica_finalize(replica_handle_t handle);
 
 /* A descriptor that is readable when replica_dispatch() has something to do.  It stays the same
@@ -229,7 +233,9 @@ cs_error_t replica_resign(replica_handle_t handle);
  * the group have ended.  When a majority of `count` is there, empty replicas included, they go
  * on with the newest state among them.  If none has a state, they take that of this program: load a
  * saved snapshot first, and use the option `restart`.  Acknowledged commands can be lost.  The
- * request ends without effect if the replicas have a majority.  CS_ERR_EXIST: they have one now. */
+ * request ends without effect if the replicas have a majority.  CS_ERR_EXIST: they have one now.
+ * It never takes a state whose digest has differed from that of a majority.  CS_ERR_BAD_OPERATION:
+ * the newest one is such a state. */
 cs_error_t replica_restart(replica_handle_t handle);
 
 #ifdef __cplusplus

@@ -15,7 +15,8 @@ libreplicaparts_la_SOURCES = lib/replica/core/answers.c lib/replica/core/backlog
 	lib/replica/core/suspect.h lib/replica/core/view.c lib/replica/core/voters.c \
 	lib/replica/core/waiting.c \
 	lib/replica/core/wire.h lib/replica/disk/directory.c lib/replica/disk/directory.h \
-	lib/replica/disk/journal.c lib/replica/disk/journal.h lib/replica/disk/load.c \
+	lib/replica/disk/journal.c lib/replica/disk/journal.h lib/replica/disk/kept.c \
+	lib/replica/disk/load.c \
 	lib/replica/disk/mend.c lib/replica/disk/process.c lib/replica/disk/process.h \
 	lib/replica/disk/store.c lib/replica/disk/store.h lib/replica/disk/suspect_files.c \
 	lib/replica/disk/suspect_files.h lib/replica/disk/upkeep.c
@@ -25,6 +26,7 @@ libcorosync_replica_la_SOURCES = lib/replica/driver/bindings.c \
 	lib/replica/driver/callbacks.c \
 	lib/replica/driver/connection.c lib/replica/driver/crash.c lib/replica/driver/disk.c \
 	lib/replica/driver/mark.c lib/replica/driver/mark.h lib/replica/driver/nodes.c \
+	lib/replica/driver/names.c \
 	lib/replica/driver/notes.c lib/replica/driver/operator.c lib/replica/driver/pinned.c \
 	lib/replica/driver/reentry.c lib/replica/driver/replica.c lib/replica/driver/shell.h \
 	lib/replica/driver/snapshot.c lib/replica/driver/unfinished.c

@@ -3,9 +3,7 @@
  *
  * The program in C of replica_lead.test, which describes its input and its events.
  *
- *	usage: candidate c|plain NODE EVENTS LEASE-SECONDS
- *
- * With `plain` it lacks changed_on_close, and relies on getting no changed() during the close.
+ *	usage: candidate c NODE EVENTS LEASE-SECONDS
  */
 #include <assert.h>
 #include <fcntl.h>
@@ -24,7 +22,7 @@
 static replica_handle_t handle;
 static const char *node;
 static int events;
-static bool is_plain, is_closing, is_stuck, works;
+static bool is_finalizing, is_closing, is_stuck, works;
 
 static void
 event_write(const char *event)
@@ -60,7 +58,7 @@ work_set(bool leads)
 static void
 changed(void *, const struct replica_status *status)
 {
-	assert(!(is_plain && is_closing));
+	assert(!is_finalizing);
 	work_set(status->leader_until_ns != 0);
 }
 
@@ -89,7 +87,8 @@ static void
 line_obey(const char *line)
 {
 	is_stuck = strcmp(line, "stuck") == 0;
-	is_closing = strcmp(line, "close") == 0;
+	is_finalizing = strcmp(line, "finalize") == 0;
+	is_closing = is_finalizing || strcmp(line, "close") == 0;
 	if (is_stuck || strcmp(line, "resign") == 0) {
 		(void) replica_resign(handle);
 		event_write("resigned");
@@ -98,6 +97,17 @@ line_obey(const char *line)
 	} else if (strcmp(line, "hang") == 0) {
 		(void) line_read();
 	}
+}
+
+/* The work goes on for a part of the lease that remains. */
+static cs_error_t
+finalize(void)
+{
+	const cs_error_t error = replica_finalize(handle);
+
+	(void) sleep(1);
+	work_set(false);
+	return error;
 }
 
 int
@@ -110,8 +120,6 @@ main(int argc, char **argv)
 
 	if (argc != 5)
 		return 2;
-	is_plain = strcmp(argv[1], "plain") == 0;
-	options.changed_on_close = !is_plain;
 	options.lease_ms = 1000 * (uint32_t) strtoul(argv[4], nullptr, 10);
 	node = argv[2];
 	events = open(argv[3], O_WRONLY | O_APPEND | O_CREAT, 0644);
@@ -128,10 +136,8 @@ main(int argc, char **argv)
 			line_obey(line_read());
 		else if (replica_dispatch(handle, CS_DISPATCH_ONE) != CS_OK)
 			return 1;
-	is_closing = true;
-	if (is_plain)
-		work_set(false);
-	if (replica_close(handle, REPLICA_CLOSE_MS, nullptr) != CS_OK)
+	if ((is_finalizing ? finalize() : replica_close(handle, REPLICA_CLOSE_MS, nullptr))
+	    != CS_OK)
 		return 1;
 	event_write("closed");
 	return 0;

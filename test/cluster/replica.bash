@@ -168,6 +168,20 @@ need()			# TEXT COMMAND...
 	finish
 }
 
+node_forgets()		# NODE NAME
+{
+	(client_exec "$1" "$(program corosync-replicatool)" forget "$2") > "$work/forgotten" 2>&1
+}
+
+# The next replicas of that name have a first start, although the last ones were killed.
+name_forget()		# NAME
+{
+	local i
+	for i in "${!daemon[@]}"; do
+		process_gone "${daemon[i]}" || until_true 5 node_forgets "$i" "$1"
+	done
+}
+
 # Ends all workers, and begins a new history.
 history_ends()
 {
@@ -175,4 +189,5 @@ history_ends()
 	worker_pid=()
 	need "nothing acknowledged was lost, and one replica led at a time" history_holds
 	rm "$work/history" "$work"/w?
+	name_forget "${name:-test}"
 }

@@ -126,8 +126,8 @@ def exception_in_changed(group):
 
 @case("c", "threads")
 def mistyped_path(group):
-    """Replicas that begin empty name wait_if_lost.  With that option they wait for the state."""
-    group.options = []
+    """Replicas wait for their state.  Without wait_if_lost they begin empty, and say so."""
+    group.options = ["-E"]
     group.begin()
     group.close(*NODES)
     group.store = "stroe"
@@ -136,9 +136,9 @@ def mistyped_path(group):
     group.shows("wait_if_lost", group.log)
     group.shows("(?i:lost)")
     group.close(*NODES)
-    group.options, group.store = ["-W"], "sotre"
+    group.options, group.store = [], "sotre"
     group.start(*NODES)
-    group.shows("LOST. The replicas wait for their directories")
+    group.shows("LOST. Check the paths")
     group.close(*NODES)
     group.store = "store"
     group.begin()

@@ -14,7 +14,7 @@ NODES = (1, 2, 3)
 WORK = Path(os.environ["TABLE_WORK"])
 LIMIT_TIME = int(os.environ["TABLE_LIMIT"])
 PYTHON_WORKER = [sys.executable, Path(__file__).parent.parent / "replica" / "worker.py"]
-WORKERS = {"c": [os.environ["TABLE_WORKER"], "-C", "-u", "resign"], "threads": PYTHON_WORKER,
+WORKERS = {"c": [os.environ["TABLE_WORKER"], "-u", "resign"], "threads": PYTHON_WORKER,
            "asyncio": [*PYTHON_WORKER, "-A"]}
 REQUEST_PAUSE_US = 200_000
 REQUESTS_PER_READ = 4
@@ -99,7 +99,7 @@ class Group:
         self.home = WORK / self.name
         self.home.mkdir()
         self.idle_path = self.home / "idle"
-        self.options = ["-g", "-W"]
+        self.options = ["-g"]
         self.store = "store"        # the beginning of the directories' names, or None
         self.programs, self.runs = {}, []
         self.notes, self.order_said = [], ""

@@ -119,7 +119,12 @@ program_fault_make(struct process *p)
 	} else if (run.closes && process_may_close(p)) {
 		trace(p, "The program closes.");
 		core_close(&p->core, NEVER, clock_of(p));
-		lead_give_up(p, run.number % 2 == 0);
+		/* After replica_finalize(), the program leads on until its lease ends. */
+		if (run.number % 3 == 0 && !p->is_released)
+			core_notice_cancel(&p->core);
+		else
+			lead_give_up(p, run.number % 2 == 0);
+		p->wake_ns = 0;
 		p->core.close.hurry_ns = clock_of(p) + some_time_ns() - run.now_ns;
 	}
 }

@@ -5,7 +5,7 @@ libreplicasim_la_SOURCES = test/replica/faults.c test/replica/group.c test/repli
 	test/replica/sim.h test/replica/simdisk.c test/replica/simdisk.h test/support/tally.c \
 	test/support/tally.h test/replica/trials.c
 test_replica_sim_SOURCES = test/replica/sim.c test/replica/history.c test/replica/history.h
-test_replica_sim_SOURCES += test/replica/overload.c
+test_replica_sim_SOURCES += test/replica/endings.c test/replica/overload.c
 test_replica_sim_LDADD = libreplicasim.la libreplicaparts.la
 check_PROGRAMS += test/replica/mistakes
 test_replica_mistakes_SOURCES = test/replica/mistakes.c test/replica/mistakes.h \

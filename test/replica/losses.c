@@ -66,7 +66,7 @@ losses_start(const struct process *p)
 	episode.replaced &= ~(1u << p->node);
 	*census = (struct census) { .at_ns = run.now_ns };
 	EACH(q)
-		census->is_marked |= q->is_marked;
+		census->is_marked |= run.node_is_marked[q->node];
 	EACH(q)
 		if (q->alive)
 			census->holding[census->count++] = (struct holding) { log_state(q),
@@ -219,7 +219,7 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 		return EXCUSED("a majority has forgotten the request, or has never got it");
 	if (heir->origin == lost->origin)
 		return false;
-	/* No replica has a state, and the programs have not asked to wait for their directories. */
+	/* No replica has a state, and the programs have turned wait_if_lost off. */
 	if (empty_count == run.count && !run.waits_if_lost)
 		return EXCUSED("all replicas have started empty");
 	if (empty_count == run.count && !census->is_marked)

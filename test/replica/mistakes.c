@@ -174,7 +174,7 @@ newcomer(struct process *p)
 	}
 	directory_empty(p, "The machine is installed anew, and runs alone.");
 	p->alone = true;
-	p->is_marked = false;
+	run.node_is_marked[p->node] = false;
 	run.node_history[p->node] = 0;
 	losses_reinstall(p);
 	network_set(run.sides);
@@ -572,7 +572,7 @@ seed_run(const char *name, uint64_t seed, bool tracing)
 	run.process_count = run.count = script != nullptr ? SCRIPT_REPLICAS : counts[below(8)];
 	run.durable = script != nullptr ? script->durable : below(4) != 0;
 	run.kind = run.durable ? ON_DISK : IN_MEMORY;
-	run.waits_if_lost = run.durable && below(2) == 0;
+	run.waits_if_lost = below(4) != 0;
 	run.closes = below(2) == 0;
 	run.delay_ns = MS_NS << below(3);
 	run.keep_bytes = below(3) * below(4000);
@@ -581,7 +581,7 @@ seed_run(const char *name, uint64_t seed, bool tracing)
 	backup_note(backup);
 	EACH(p) {
 		p->node = (uint32_t) (p - processes);
-		p->alive = p->joined = p->on_disk = p->was_damaged = p->is_marked = false;
+		p->alive = p->joined = p->on_disk = p->was_damaged = false;
 		p->frozen_ns = p->wake_ns = p->disk_ns = p->id = p->back_ns = p->ring = 0;
 		p->birth = 1;
 		simdisk_init(&p->disk, below(NEVER));

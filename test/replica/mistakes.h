@@ -64,6 +64,8 @@ uint64_t shared_length(struct object a, struct object b);
 struct object log_state(const struct process *p);
 /* Writes a FACT_APPLY for each command of this state.  Returns their number. */
 size_t path_write(struct fact *path, struct object state);
+/* Whether the journal or one of its copies has all commands of this state. */
+bool directory_has(struct process *p, struct object state);
 extern const struct watcher watcher;
 void watcher_reset(void);
 /* The replicas agree on this state. */

@@ -83,12 +83,12 @@ mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
 for source in "$top"/lib/replica/core/*.c; do
 	compile "$source" "$work/$(basename "$source" .c).o" || exit 1
 done
-for name in journal load mend store suspect_files upkeep; do
+for name in journal kept load mend store suspect_files upkeep; do
 	compile "$top/lib/replica/disk/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/progress" "$work/disputes" "$work/housekeeping"
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
-for name in sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \
+for name in sim/endings sim/overload sim/trials scenes/stage mistakes/scripts mistakes/sweep \
     progress/test_progress disputes/test_disputes housekeeping/test_housekeeping \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do

@@ -94,10 +94,22 @@ closes(const struct process *p)
 	return p->core.close.state != CLOSE_NONE;
 }
 
+/* The operator follows the warning, before the names run out. */
+static void
+copies_remove(struct process *p)
+{
+	if (run.hoards || kept_find(&p->disk.files) < STORE_KEPT_MAX / 2)
+		return;
+	trace(p, "The operator removes the copies of replaced states.");
+	for (unsigned int number = 1; number <= STORE_KEPT_MAX; number++)
+		simdisk_unlink(&p->disk, kept_name(number));
+}
+
 /* The power may fail again during the start. */
 static void
 directory_load(struct process *p, const struct core_settings *settings)
 {
+	copies_remove(p);
 	while (!store_open(&p->store, &p->disk.files, "sim", p->birth, &p->core)) {
 		if (!p->disk.failed)
 			abort();
@@ -136,7 +148,8 @@ process_start(struct process *p)
 	p->is_older = run.downgrades && (on_disk || run.founded) && below(4) == 0;
 	/* The last release follows the rules of 0.4.0 when it gets only such messages, and may then
 	 * vote.  With the present code, an older replica only answers. */
-	p->is_released = HAS_RELEASE && (p->is_older ? on_disk : settings.id % 2 == 0);
+	p->is_released = HAS_RELEASE && !run.lacks_release
+	    && (p->is_older ? on_disk : settings.id % 2 == 0);
 	if (p->is_released)
 		REACHED("a replica runs the code of the last release");
 	p->pins = !p->is_released && settings.id % 3 == 0;
@@ -186,6 +199,14 @@ blackout(void)
 		power_fail(p);
 }
 
+static void
+program_halt(struct process *p)
+{
+	trace(p, "The replica stops, because no name is left for a copy.");
+	process_end(p);
+	p->back_ns = NEVER;
+}
+
 /* The protocol goes on between the three parts of a write. */
 static void
 disk_step(struct process *p)
@@ -196,7 +217,12 @@ disk_step(struct process *p)
 		p->writing = DISK_TAKEN;
 		p->wake_ns = p->disk_hangs ? 0 : p->wake_ns;
 	} else if (p->writing == DISK_TAKEN && !p->disk_hangs) {
-		store_write(&p->store);
+		if (p->store.work.keeps)
+			copies_remove(p);
+		if (run.watcher != nullptr)
+			run.watcher->write(p);
+		else
+			store_write(&p->store);
 		p->writing = DISK_WRITTEN;
 	} else if (p->writing == DISK_WRITTEN) {
 		store_done(&p->store, &p->core, clock_of(p));
@@ -207,6 +233,8 @@ disk_step(struct process *p)
 		store_vanish(&p->core);
 	else if (p->store.error == -ESTALE && p->writing == DISK_IDLE)
 		process_end(p);
+	else if (p->store.error == -EMLINK && p->writing == DISK_IDLE)
+		program_halt(p);
 	else if (p->disk.failed && below(2) == 0)
 		blackout();
 	else if (p->disk.failed)
@@ -514,6 +542,18 @@ close_observe(struct process *p)
 }
 
 static void
+close_obey(struct process *p)
+{
+	trace(p, "The replica has closed.");
+	if (core_ends_history(&p->core)) {
+		run.node_is_marked[p->node] = true;
+		run.node_history[p->node] = run.node_ended[p->node] = p->core.node_history;
+	}
+	process_end(p);
+	p->back_ns = NEVER;
+}
+
+static void
 process_observe(struct process *p)
 {
 	struct core *core = &p->core;
@@ -537,7 +577,9 @@ process_observe(struct process *p)
 	if (run.watcher != nullptr && !run.watcher->observe(p))
 		return;
 	if (!core->stopped) {
-		if (core_has_closed(core))
+		if (core_has_closed(core) && run.obeys_close)
+			close_obey(p);
+		else if (core_has_closed(core))
 			close_observe(p);
 		return;
 	}
@@ -594,7 +636,31 @@ message_deliver(struct process *p, const struct event *event)
 static void
 history_read(struct process *p)
 {
-	core_node_history(&p->core, !p->is_older, run.node_history[p->node], ~p->core.run_id);
+	const uint32_t history = p->is_older ? 0 : run.node_history[p->node];
+
+	if (!p->is_released)
+		core_on_end(&p->core, run.node_ended[p->node]);
+	core_on_mark(&p->core, run.node_is_marked[p->node] ? MARK_STORED : MARK_ABSENT, history,
+	    false);
+	core_node_history(&p->core, !p->is_older, history, ~p->core.run_id);
+}
+
+/* The daemons of a ring pass an end on after a while.  Each keeps the one that it needs itself. */
+static void
+end_follow(struct process *p)
+{
+	uint32_t *ended = &run.node_ended[p->node];
+
+	if (run.now_ns / run.step_ns % 64 != 0)
+		return;
+	EACH(q)
+		if (q->ring == p->ring && run.node_ended[q->node] != 0
+		    && (*ended == 0 || *ended != run.node_history[p->node]))
+			*ended = run.node_ended[q->node];
+	if (*ended != 0 && p->joined && !p->is_released && core_awaits_end(&p->core)) {
+		core_on_end(&p->core, *ended);
+		p->wake_ns = 0;
+	}
 }
 
 /* The daemon takes a few steps for its disk.  A replica that stops has sent its request before. */
@@ -605,7 +671,9 @@ history_record(struct process *p)
 
 	if (!is_due || (run.now_ns / run.step_ns % 4 != 0 && !p->core.stopped))
 		return;
-	run.node_history[p->node] = p->core.node_history;
+	run.node_is_marked[p->node] = true;
+	if (p->core.node_history != 0)
+		run.node_history[p->node] = p->core.node_history;
 	core_marked(&p->core);
 	p->wake_ns = 0;
 }
@@ -622,15 +690,13 @@ process_step(struct process *p)
 			process_start(p);
 		p->joined = true;
 		p->taken = run.number;
-		if (run.watcher == nullptr)
-			p->is_marked = run.waits_if_lost && run.node_logged[p->node] > 0;
-		p->core.witness |= p->is_marked;
 		history_read(p);
 		/* Older libraries lack TRAIT_BY_NODES.  message_make_older() adds their flag. */
 		core_connected(&p->core, p->node + 1, p->alone ? 1 : run.count,
 		    run.each_node && !p->is_older);
 		ring_change(p->ring, run.now_ns);
 	}
+	end_follow(p);
 	if (!p->alive || run.now_ns < p->paused_ns)
 		return;
 	while (p->in.first < p->in.end && run.now_ns >= p->frozen_ns

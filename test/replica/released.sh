@@ -90,7 +90,7 @@ simulator_build()	# NAME
 {
 	name=$1
 	case $name in
-	sim) set -- sim overload ;;
+	sim) set -- sim endings overload ;;
 	*) set -- mistakes crashes losses orders scripts sweep watcher ;;
 	esac
 	for source in "$@" faults group history process simdisk trials ../support/tally; do
@@ -114,6 +114,7 @@ passes()		# NAME FIRST COUNT
 }
 
 headers_share && library_compile "$work/source" released && library_compile "$top" present &&
+    compile "$top" present "$top/lib/replica/disk/kept.c" &&
     release_rename && calls_print > "$work/calls.h" || exit 1
 if [ $# -gt 0 ]; then
 	simulator_build "$1" || exit 1

@@ -282,6 +282,99 @@ ancestor(void)
 	second->back_ns = third->back_ns = 0;
 }
 
+/* --- copies of replaced states ------------------------------------------------------------- */
+
+static void
+copies_clear(void)
+{
+	EACH(p)
+		for (unsigned int number = 1; number <= STORE_KEPT_MAX; number++)
+			simdisk_unlink(&p->disk, kept_name(number));
+}
+
+/* Only the directory of the third replica keeps some commands, because the first is set back. */
+static struct object
+conflict_make(void)
+{
+	struct simdisk image = {};
+	struct object lost;
+
+	node_isolate(second);
+	steps_run(PHASE_STEPS / 2);
+	simdisk_copy(&image, &first->disk);
+	steps_run(PHASE_STEPS / 2);
+	program_retire(third);
+	lost = third->object;
+	simdisk_free(&spares[third->node]);
+	simdisk_init(&spares[third->node], below(NEVER));
+	spare_births[third->node] = ++run.serial;
+	directory_swap(third);
+	program_end(first, "The machine is set back.");
+	simdisk_copy(&first->disk, &image);
+	simdisk_free(&image);
+	episode.forgets = true;
+	episode.set_back |= 1u << first->node;
+	network_split(1);
+	return lost;
+}
+
+/* That directory returns when the lineage of the others no longer reaches back to the conflict. */
+static void
+long_absence(void)
+{
+	const struct object lost = conflict_make();
+
+	run.lacks_release = true;
+	steps_run(PHASE_STEPS);
+	third->back_ns = 0;
+	steps_run(PHASE_STEPS);
+	for (unsigned int i = 0; i < 2 * WIRE_RUNS; i++) {
+		second->core.round_due = true;
+		second->wake_ns = 0;
+		steps_run(PHASE_STEPS / 20);
+	}
+	directory_swap(third);
+	third->back_ns = 0;
+	require(replicas_recover(REPAIR_STEPS), "progress: the replica does not return");
+	steps_run(PHASE_STEPS / 4);
+	require(!precedes(lost, third->object), "script: the logs do not conflict");
+	require(directory_has(third, lost), "discard: the conflicting state is gone");
+	require(strstr(third->core.status.reason, STORE_KEPT_PREFIX) != nullptr,
+	    "advice: the replica does not say where its state is");
+	run.lacks_release = false;
+}
+
+/* The last restore finds no name for a copy.  It works once the operator has made room. */
+static void
+many_restores(void)
+{
+	struct object saved = {}, replaced[STORE_KEPT_MAX + 1];
+	struct member taker;
+
+	run.hoards = run.lacks_release = true;
+	EACH(p)
+		program_end(p, "The program is restarted.");
+	copies_clear();
+	require(replicas_recover(REPAIR_STEPS), "script: the replicas do not start");
+	require(backup_order(first, true, &saved), "script: the backup fails");
+	for (unsigned int i = 0; i <= STORE_KEPT_MAX; i++) {
+		replaced[i] = first->object;
+		steps_run(PHASE_STEPS / 4);
+		require(restore_order(first, saved, true, &taker), "script: the order is refused");
+		steps_run(PHASE_STEPS / 2);
+	}
+	require(!first->alive || !second->alive || !third->alive,
+	    "discard: the replicas go on without room for a copy");
+	EACH(p)
+		for (unsigned int i = 0; i <= STORE_KEPT_MAX; i++)
+			require(directory_has(p, replaced[i]), "discard: a replaced state is gone");
+	copies_clear();
+	run.hoards = run.lacks_release = false;
+	EACH(p)
+		p->back_ns = 0;
+	require(replicas_recover(REPAIR_STEPS), "progress: the replicas do not start again");
+}
+
 const struct script *
 script_find(const char *name)
 {
@@ -295,6 +388,8 @@ script_find(const char *name)
 		{ "old-directories-chosen", old_directories_chosen, true },
 		{ "late-record", late_record, true },
 		{ "ancestor", ancestor, true },
+		{ "long-absence", long_absence, true },
+		{ "many-restores", many_restores, true },
 	};
 
 	for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)

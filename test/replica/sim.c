@@ -25,7 +25,8 @@
  * 0.4.0.  One of 11 seeds has a larger state and a thin link during the faults.  Five of 13 seeds
  * end with a trial of trials.c, or all with REPLICA_TRIAL (0 to 4).  One of 13 seeds ends with a
  * dispute of digests, or all with REPLICA_DISPUTE.  In another one, or with REPLICA_ABSENCE,
- * replicas fall behind during such a dispute.
+ * replicas fall behind during such a dispute.  In three others, or with REPLICA_ENDING, a group in
+ * memory ends several times, as endings.c describes.
  *
  * Every 101st seed has 8 to 32 replicas.  REPLICA_LARGE (yes or no) chooses for all seeds.  Events
  * reach some up to 128 ms late.  All must get a vote, and then send no more than the leases need.
@@ -40,6 +41,7 @@
 #define REST_STEPS	600
 #define OLDER_STEPS	200
 #define LARGE_EVERY	101		/* seeds; it is odd, so that all kinds occur */
+#define CACHE_EVERY	7		/* seeds, whose programs turn wait_if_lost off */
 #define BEAT_NS		(LARGE_LEASE_NS / 4)
 #define REST_BEATS	12
 
@@ -282,7 +284,7 @@ nodes_draw(bool has_spares)
 	run.checks_nodes = !run.downgrades && !run.closes && !run.loses_majority;
 	/* All replicas with the state may be down at once.  A full set of new ones that has never
 	 * heard from them cannot tell that from deleted directories, and would start empty. */
-	run.waits_if_lost = run.durable && run.process_count >= 2 * run.count;
+	run.waits_if_lost |= run.durable && run.process_count >= 2 * run.count;
 }
 
 static void
@@ -348,6 +350,17 @@ trial_choose(uint64_t seed)
 	return trials[seed % 13];
 }
 
+/* The trial needs a replica in memory on each node, which waits for a lost state. */
+static bool
+has_ending(uint64_t seed)
+{
+	bool is_possible = run.kind < TO_DISK && run.waits_if_lost;
+
+	EACH(p)
+		is_possible &= p->node == p - processes;
+	return is_possible && (seed % 13 >= 10 || getenv("REPLICA_ENDING") != nullptr);
+}
+
 static const char *
 seed_run(uint64_t seed, bool tracing)
 {
@@ -371,6 +384,7 @@ seed_run(uint64_t seed, bool tracing)
 	run.kind = (kind != nullptr ? strtoull(kind, nullptr, 10) : seed) % 4;
 	run.durable = run.kind == ON_DISK;
 	run.downgrades = run.kind == WITH_OLDER;
+	run.waits_if_lost = seed % CACHE_EVERY != 0;
 	run.loses_majority = run.kind < TO_DISK && (below(4) == 0 || getenv("REPLICA_LOSES"));
 	run.closes = run.kind == TO_DISK || (!run.loses_majority && below(2) == 0);
 	for (int i = 0; i < 2 && below(4) == 0; i++)
@@ -408,6 +422,8 @@ seed_run(uint64_t seed, bool tracing)
 		failure = dispute_run(dispute_trial);
 	else if (failure == nullptr && (seed % 13 == 4 || getenv("REPLICA_ABSENCE") != nullptr))
 		failure = dispute_run(absence_trial);
+	else if (failure == nullptr && has_ending(seed))
+		failure = dispute_run(ending_trial);
 	EACH(p) {
 		if (p->alive)
 			process_end(p);

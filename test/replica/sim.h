@@ -55,7 +55,6 @@ struct process {
 	enum { LEAD_NONE, LEAD_ACTIVE, LEAD_ENDING } lead;
 	bool steps_down;
 	bool alone;			/* its node is a cluster of its own */
-	bool is_marked;			/* its daemon knows that there has been a state */
 	bool knows_bad, disk_hangs;
 	uint64_t apply_ns;		/* each command takes so long */
 	uint64_t snapshot_ns;		/* not 0: a snapshot stops the program for so long */
@@ -72,6 +71,7 @@ struct watcher {
 	void (*start)(struct process *p);
 	void (*job)(struct process *p, bool works);	/* after its effect */
 	void (*outcome)(struct process *p, const struct fact *fact);
+	void (*write)(struct process *p);		/* calls store_write() */
 	bool (*observe)(struct process *p);		/* false: it has dealt with a stop */
 };
 
@@ -86,6 +86,11 @@ struct run {
 	bool checks_nodes;		/* and no fault leaves a node without a voter */
 	bool downgrades;		/* a program may start with the library of 0.4.0 */
 	uint32_t node_history[PROCESSES_MAX];	/* as the daemon of each node has recorded it */
+	uint32_t node_ended[PROCESSES_MAX];	/* and the one that was closed cleanly */
+	bool node_is_marked[PROCESSES_MAX];	/* it knows that there has been a state */
+	bool obeys_close;		/* a program ends with its close, whatever the result */
+	bool hoards;			/* the operator removes no copy of a replaced state */
+	bool lacks_release;		/* programs that start run the present code */
 	uint64_t node_logged[PROCESSES_MAX];	/* the longest log that each node has had */
 	uint64_t byte_ns, link_free_ns;	/* all messages share one link; 0: it has no limit */
 	size_t piece_bytes;		/* of transfers and stores; 0: each process draws them */
@@ -161,6 +166,8 @@ void slow_state_trial(void);
 void handover_trial(void);
 void dispute_trial(void);
 void absence_trial(void);
+/* endings.c: the same, in memory. */
+void ending_trial(void);
 
 /* released.sh makes this header.  It sends each call to the code that the process runs. */
 #ifdef RELEASED_CALLS

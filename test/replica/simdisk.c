@@ -161,7 +161,30 @@ sim_remove(void *context, const char *text)
 	return sim_rename(context, text, nullptr);
 }
 
-#ifdef STORE_ANNEX_LEN
+static int
+sim_link(void *context, const char *from, const char *to)
+{
+	struct simfile *file = name_find(context, from)->cached;
+	struct simname *name = name_find(context, to);
+
+	if (power_fails(context))
+		return -EIO;
+	if (file == nullptr)
+		return -ENOENT;
+	if (name->cached != nullptr && name->cached != file)
+		return -EEXIST;
+	name->cached = file;
+	return 0;
+}
+
+void
+simdisk_unlink(struct simdisk *disk, const char *text)
+{
+	struct simname *name = name_find(disk, text);
+
+	name->cached = name->stored = nullptr;
+}
+
 static int
 sim_check(void *context, const char *)
 {
@@ -175,17 +198,13 @@ sim_uncache(void *context, const char *text, uint64_t len)
 {
 	(void) context, (void) text, (void) len;
 }
-#endif
 
 void
 simdisk_init(struct simdisk *disk, uint64_t seed)
 {
 	*disk = (struct simdisk) { .random = seed * UINT64_C(0x9e3779b97f4a7c15), .files = { disk,
-	    sim_write, sim_read, sim_size, sim_sync, sim_rename, sim_remove,
-#ifdef STORE_ANNEX_LEN
-	    sim_check, sim_uncache
-#endif
-	} };
+	    sim_write, sim_read, sim_size, sim_sync, sim_rename, sim_remove, sim_check,
+	    sim_uncache, sim_link } };
 }
 
 void

@@ -7,7 +7,7 @@
 #define TEST_SIMDISK_H
 #include "lib/replica/disk/journal.h"
 
-#define SIMDISK_NAMES	6
+#define SIMDISK_NAMES	16
 #define SIMDISK_FILES	(2 * SIMDISK_NAMES + 1)
 
 struct simdisk {
@@ -36,5 +36,7 @@ void simdisk_damage(struct simdisk *disk);
 void simdisk_flip(struct simdisk *disk, uint64_t end, uint8_t bits);
 /* `to` gets the files as a program would read them now. */
 void simdisk_copy(struct simdisk *to, const struct simdisk *from);
+/* An operator removes the file, and that is synced at once. */
+void simdisk_unlink(struct simdisk *disk, const char *name);
 uint64_t simdisk_below(struct simdisk *disk, uint64_t limit);
 #endif

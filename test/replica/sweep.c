@@ -25,7 +25,7 @@ static const struct rare_case {
 	{ "rot", 3 }, { "old-history", 2 }, { "old-history-chosen", 2 },
 	{ "old-directories", 4 }, { "old-directories-chosen", 2 }, { "late-record", 2 },
 	{ "deployment", 2 }, { "thin-link", 2 }, { "idle-hang", 2 }, { "ancestor", 3 },
-	{ "slow-state", 2 }, { "handover", 2 },
+	{ "slow-state", 2 }, { "handover", 2 }, { "long-absence", 2 }, { "many-restores", 1 },
 };
 
 /* process.c and trials.c make these only in a run without an operator. */
@@ -37,6 +37,7 @@ static const char *const checks_of_sim[] = {
 	"confirmed copies stop a replica that differs",
 	"an outvoted replica serves only after a comparison",
 	"no snapshot replaces the last correct state of a dispute",
+	"only a forced restart takes an outvoted state",
 	nullptr
 };
 

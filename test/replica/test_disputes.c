@@ -214,11 +214,17 @@ outvoted_donates(void)
 	time_pass(CHECKS_MS, true);
 	check(nodes[2].state == 70 && acknowledges(2) && acknowledges(1), "both serve");
 
-	outvoted_donor_meet("a restart from an outvoted replica");
+	outvoted_donor_meet("an outvoted survivor");
 	meet("13", false);
-	core_restart(&nodes[1].core);
+	core_restart(&nodes[3].core);
 	time_pass(CHECKS_MS, true);
-	check(acknowledges(3) && nodes[3].state == nodes[1].state, "its state is copied");
+	check(nodes[3].core.origin == 0 && !nodes[1].core.view.active, "no history begins");
+	check(strstr(nodes[3].core.status.reason, "only with --force") != nullptr,
+	    "the reason names --force");
+	core_restart(&nodes[3].core);
+	nodes[3].core.restart_is_forced = true;
+	time_pass(CHECKS_MS, true);
+	check(acknowledges(3) && nodes[3].state == nodes[1].state, "--force copies its state");
 }
 
 /* Repeats the request of corosync-replicatool for the present state of replica 1. */

@@ -231,6 +231,8 @@ late_volume(void)
 	scene_begin("a late volume beside a copied directory", "");
 	nodes[0].core.disk.is_copy = true;
 	nodes[3].core.settings.waits_if_lost = nodes[3].core.witness = true;
+	nodes[3].core.settings.durable = true;
+	nodes[3].core.disk.synced_serial = NEVER;
 	meet("03", true);
 	time_pass(300, true);
 	check(says(nodes, "copies: node 1. Empty: node 4. Mount"), "the reason names both");

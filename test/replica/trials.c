@@ -484,6 +484,36 @@ outvoted_restart(struct process *p)
 	work_expect("outvoted: a repaired program does not recover");
 }
 
+/* The other disks are lost.  A source of the last release gives its state to any restart. */
+static void
+outvoted_survives(struct process *p)
+{
+	struct process *orderer = &processes[below(run.count)];
+
+	CHECKED("only a forced restart takes an outvoted state");
+	run.replayer = p;
+	run.replayed_flaw = p->object.place & FLAW;
+	EACH(q)
+		if (q != p)
+			replica_empty(q);
+	trial_wait(2 * SETTLE_NS, STEP_NS);
+	if (p->is_released)
+		return;
+	core_restart(&orderer->core);
+	orderer->wake_ns = 0;
+	trial_wait(2 * SETTLE_NS, STEP_NS);
+	EACH(q)
+		expect(q == p || q->core.origin == 0, "outvoted: a restart copies its state");
+	expect(HAS_RELEASE || (p->core.awaits_force && !p->core.view.active),
+	    "outvoted: a restart begins a history from it");
+	core_restart(&p->core);
+	p->core.restart_is_forced = true;
+	p->wake_ns = 0;
+	trial_wait(SETTLE_NS, STEP_NS);
+	digests_compare();
+	work_expect("outvoted: a forced restart does not take its state");
+}
+
 /* Each stop during the dispute fails the run. */
 void
 dispute_trial(void)
@@ -510,7 +540,7 @@ dispute_trial(void)
 		step();
 	expect(run.flawed == nullptr, "dispute: a replica that differs from all others goes on");
 	if (run.failure == nullptr && flawed->on_disk)
-		outvoted_restart(flawed);
+		(below(2) == 0 ? outvoted_restart : outvoted_survives)(flawed);
 }
 
 static bool

@@ -4,6 +4,7 @@
  * Checks replicas whose histories may part.  It keeps the tree of all states that programs have
  * had, and knows nothing of the protocol's own comparison.
  */
+#include "lib/replica/disk/suspect_files.h"
 #include "test/replica/mistakes.h"
 
 #define NODES_MAX	(1u << 16)
@@ -148,6 +149,73 @@ on_start(struct process *p)
 	losses_start(p);
 }
 
+struct filed {
+	bool is_sound;
+	struct object committed, logged;
+};
+
+/* Reads a file as corosync-replicatool does. */
+static struct filed
+file_read(struct process *p, const char *file)
+{
+	static struct store store;
+	static struct core core;
+	char name[REPLICA_NAME_MAX + 1];
+	struct filed filed = {};
+	bool is_damaged;
+
+	core_init(&core, &p->core.settings);
+	if (store_salvage(&store, &p->disk.files, file, name, &core, &is_damaged) == 0
+	    && !is_damaged && core.origin != 0) {
+		suspects_load(&p->disk.files, &core);
+		filed.is_sound = true;
+		memcpy(&filed.committed, core.restore.data, sizeof filed.committed);
+		filed.committed = entries_apply(filed.committed, &core.log, core.log.base,
+		    core.commit);
+		filed.logged = entries_apply(filed.committed, &core.log, core.commit, core.log.end);
+	}
+	core_free(&core);
+	return filed;
+}
+
+bool
+directory_has(struct process *p, struct object state)
+{
+	for (unsigned int number = 0; number <= STORE_KEPT_MAX; number++) {
+		const char *file = number > 0 ? kept_name(number) : STORE_FILE;
+		const struct filed filed = file_read(p, file);
+
+		if (filed.is_sound && precedes(state, filed.logged))
+			return true;
+	}
+	return false;
+}
+
+/* No exemption applies, so neither an order nor a mistake excuses such a loss. */
+static void
+on_write(struct process *p)
+{
+	const bool replaces = p->store.work.publishes && !p->store.work.is_optional
+	    && !p->is_released;
+	const struct filed before = replaces ? file_read(p, STORE_FILE) : (struct filed) {};
+
+	store_write(&p->store);
+	if (!before.is_sound)
+		return;
+	CHECKED("a stored state is replaced only by a descendant, or else is kept");
+	if (!directory_has(p, before.committed))
+		trace(p, run.failure = "discard: a stored state is replaced without a copy");
+}
+
+/* The lineages could not show the conflict.  on_write() checks that the state stays on disk. */
+static bool
+is_set_aside(struct process *p, const struct knowledge *own)
+{
+	return p->job.kind == JOB_RESTORE && p->on_disk && !p->is_released
+	    && p->core.fetch.unproven && p->core.origin == own->origin
+	    && directory_has(p, own->state);
+}
+
 /* Only a restore may take a state away.  One that is undone takes only the backup away. */
 static bool
 may_be_replaced(const struct knowledge *own)
@@ -159,7 +227,7 @@ may_be_replaced(const struct knowledge *own)
 }
 
 static void
-change_check(const struct process *p)
+change_check(struct process *p)
 {
 	struct knowledge *own = &known[p - processes];
 	const bool replaced = p->job.kind == JOB_RESTORE && p->core.origin != own->origin
@@ -168,7 +236,7 @@ change_check(const struct process *p)
 	CHECKED("a replica keeps the commands that it knows to be committed");
 	if (!replaced && precedes(p->object, own->state))
 		return;
-	if (!precedes(own->state, p->object)
+	if (!precedes(own->state, p->object) && !is_set_aside(p, own)
 	    && !(replaced && EXCUSED("a restore replaces the state")))
 		trace(p, run.failure = "silence: a replica has lost committed commands without an "
 		    "order");
@@ -269,7 +337,6 @@ on_observe(struct process *p)
 	const struct core *core = &p->core;
 
 	losses_observe(p);
-	p->is_marked |= core->origin != 0;
 	if (core->origin != 0 && core->origin != episode.origin)
 		episode.outsiders |= 1u << p->node;
 	EACH(q)
@@ -293,7 +360,7 @@ on_observe(struct process *p)
 	return false;
 }
 
-const struct watcher watcher = { on_start, on_job, on_outcome, on_observe };
+const struct watcher watcher = { on_start, on_job, on_outcome, on_write, on_observe };
 
 void
 watcher_reset(void)

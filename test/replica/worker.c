@@ -23,7 +23,7 @@
  *			`failing`, `raising` (which aborts), `exiting`, or `waiting` for a change
  *	-i FILE		makes no requests while this file exists
  *	-D		never dispatches
- *	-W, -C		the options wait_if_lost and changed_on_close
+ *	-E		turns wait_if_lost off
  *	-S		SAM restarts the program
  *	-q		reports no progress, and sleeps until the library has a callback
  *	-x		is no replica, but sends something else to their group
@@ -444,7 +444,7 @@ replica_run(void)
 int
 main(int argc, char **argv)
 {
-	static const char letters[] = "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:F:i:DSWCq";
+	static const char letters[] = "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:F:i:DSEq";
 	const replica_callbacks_t callbacks = { apply, snapshot, restore, done, changed };
 	struct replica_options options = {};
 	int option;
@@ -475,9 +475,8 @@ main(int argc, char **argv)
 		case 'F': fault_path = optarg; break;
 		case 'i': idle_path = optarg; break;
 		case 'D': never_dispatches = true; break;
-		case 'C': options.changed_on_close = 1; break;
 		case 'S': supervised = true; break;
-		case 'W': options.wait_if_lost = 1; break;
+		case 'E': options.wait_if_lost = REPLICA_OFF; break;
 		case 'q': is_quiet = true; break;
 		case 'x': return stranger_run();
 		default: return 2;	/* tidy: open set: the result of getopt */

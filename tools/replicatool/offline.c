@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <sys/random.h>
 #include <unistd.h>
 
@@ -89,30 +90,58 @@ suspects_find(const struct files *files, struct finding *finding)
 		    &finding->unfinished_note);
 }
 
+static void
+finding_load(struct finding *finding, const struct directory *directory, const char *file)
+{
+	finding->file = file;
+	core_prepare(&finding->core);
+	finding->error = store_salvage(&finding->store, &directory->files, file, finding->name,
+	    &finding->core, &finding->damaged);
+	if (finding->error != 0 && finding->error != -EBADMSG && finding->error != -ENOENT)
+		fail("Cannot read %s/%s: %s.", directory->path, file, finding->error == -EPROTO
+		    ? "A later version has written it" : strerror(-finding->error));
+}
+
+static void
+directory_require(struct directory *directory, const char *path, struct stat *ret_status)
+{
+	if (directory_peek(directory, path) != 0 || fstat(directory->fd, ret_status) != 0)
+		fail("Cannot read %s: %s.", path, strerror(errno));
+}
+
 /* Returns the findings for the present file and for the one that a start has set aside. */
 static struct finding *
 findings_make(const char *path, struct stat *ret_status)
 {
-	static struct finding findings[2] = { { .file = STORE_FILE },
-	    { .file = STORE_DAMAGED_FILE } };
+	static struct finding findings[2];
 	struct directory directory;
-	const int error = directory_peek(&directory, path);
 
-	if (error != 0 || fstat(directory.fd, ret_status) != 0)
-		fail("Cannot read %s: %s.", path, strerror(errno));
-	for (struct finding *one = findings; one < findings + 2; one++) {
-		core_prepare(&one->core);
-		one->error = store_salvage(&one->store, &directory.files, one->file, one->name,
-		    &one->core, &one->damaged);
-		if (one->error != 0 && one->error != -EBADMSG && one->error != -ENOENT)
-			fail("Cannot read %s/%s: %s.", path, one->file, one->error == -EPROTO
-			    ? "A later version has written it" : strerror(-one->error));
-	}
+	directory_require(&directory, path, ret_status);
+	finding_load(&findings[0], &directory, STORE_FILE);
+	finding_load(&findings[1], &directory, STORE_DAMAGED_FILE);
 	suspects_find(&directory.files, findings);
 	directory_close(&directory);
 	if (findings[0].error == -ENOENT && findings[1].error == -ENOENT)
 		fail("%s is no directory of a replica, because it has no %s.", path, STORE_FILE);
 	return findings;
+}
+
+/* Returns NULL if the path names no file. */
+static struct finding *
+file_finding_make(const char *path, struct stat *ret_status)
+{
+	static struct finding finding;
+	static char parent[PATH_MAX];
+	const char *slash = strrchr(path, '/'), *file = slash != nullptr ? slash + 1 : path;
+	struct directory directory;
+
+	if (stat(path, ret_status) != 0 || !S_ISREG(ret_status->st_mode))
+		return nullptr;
+	(void) snprintf(parent, sizeof parent, "%.*s.", (int) (file - path), path);
+	directory_require(&directory, parent, &(struct stat) {});
+	finding_load(&finding, &directory, file);
+	directory_close(&directory);
+	return &finding;
 }
 
 static bool
@@ -160,17 +189,45 @@ finding_show(const struct finding *finding)
 		    finding->recorded.position);
 }
 
+/* One state at a time is in memory. */
+static void
+kept_show(const char *path)
+{
+	static struct finding finding;
+
+	for (unsigned int number = 1; number <= STORE_KEPT_MAX; number++) {
+		struct directory directory;
+
+		directory_require(&directory, path, &(struct stat) {});
+		finding_load(&finding, &directory, kept_name(number));
+		directory_close(&directory);
+		if (finding.error != -ENOENT) {
+			putchar('\n');
+			finding_show(&finding);
+		}
+		core_free(&finding.core);
+	}
+}
+
 void
 inspect_run(char **paths)
 {
 	struct stat status;
-	const struct finding *findings = findings_make(paths[0], &status);
+	const struct finding *findings = file_finding_make(paths[0], &status);
 
+	if (findings != nullptr) {
+		finding_show(findings);
+		if (findings->damaged)
+			fail("The file is damaged, or is no file of a replica.");
+		return;
+	}
+	findings = findings_make(paths[0], &status);
 	for (int i = 0; i < 2; i++)
 		if (findings[i].error != -ENOENT) {
 			fputs(i > 0 && findings[0].error != -ENOENT ? "\n" : "", stdout);
 			finding_show(&findings[i]);
 		}
+	kept_show(paths[0]);
 	if (findings[0].damaged || (!has_state(&findings[0]) && findings[1].error != -ENOENT))
 		fail(has_state(&findings[0]) || has_state(&findings[1])
 		    ? "The directory is damaged. Unless other replicas have the state, save what "
@@ -215,11 +272,14 @@ void
 salvage_run(char **paths)
 {
 	struct stat status;
-	struct finding *finding = findings_make(paths[0], &status);
+	struct finding *finding = file_finding_make(paths[0], &status);
 	struct directory directory;
 	int error;
 
-	finding += !has_state(finding);
+	if (finding == nullptr) {
+		finding = findings_make(paths[0], &status);
+		finding += !has_state(finding);
+	}
 	if (!has_state(finding))
 		fail("%s has no state that is sound.", paths[0]);
 	if (mkdir(paths[1], 0700) != 0)

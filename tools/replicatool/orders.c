@@ -284,7 +284,8 @@ void
 restart_run(struct group *group, const char *)
 {
 	const struct member survivor = *group_require(group);
-	struct operator_head head = { .type = OPERATOR_RESTART, .position = options.nodeid != 0 };
+	struct operator_head head = { .type = OPERATOR_RESTART, .position = options.nodeid != 0,
+	    .serial = options.force };
 	const bool has_state = group_highest(group, REPORT_ORIGIN) != 0;
 
 	right_require(group);

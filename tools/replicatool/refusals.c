@@ -91,6 +91,15 @@ holder_refusal(const struct group *group, const struct member *survivor)
 	return nullptr;
 }
 
+/* Among rivals the replicas cannot know which state the restart would take. */
+static bool
+restart_takes_outvoted(const struct group *group, const struct member *newest)
+{
+	if (group_highest(group, REPORT_RIVALLED) != 0)
+		return newest->says[REPORT_OUTVOTED] != 0;
+	return group_highest(group, REPORT_NEEDS_FORCE) != 0;
+}
+
 const char *
 restart_refusal(const struct group *group, const struct member *survivor, bool chosen, bool force)
 {
@@ -112,6 +121,10 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 			    "--node needs. Try again, or stop its program.", member->nodeid);
 	if (force)
 		return nullptr;
+	if (restart_takes_outvoted(group, newest))
+		return "The digest of the newest state has differed from that of a majority, so "
+		    "that state is probably wrong. Restore a backup, or stop its replica to go on "
+		    "with an older state. With --force all replicas take it.";
 	if (holder_refusal(group, newest) != nullptr)
 		return holder_refusal(group, newest);
 	if (newest->says[REPORT_ORIGIN] == 0)

@@ -28,7 +28,8 @@ enum operator_type : uint64_t {
 	OPERATOR_STATUS,
 	OPERATOR_FAILED,	/* the answer has the command at `position`, which has failed */
 	OPERATOR_SKIP,		/* the command at `position` */
-	OPERATOR_RESTART,	/* a `position` of 1 chooses the history of this replica */
+	/* A `position` of 1 chooses the history of this replica.  A `serial` of 1 is --force. */
+	OPERATOR_RESTART,
 	/* The answer has the piece at `offset` of a snapshot that reaches `position` or further,
 	 * with its `position`, `serial` and `total`.  CS_ERR_TRY_AGAIN: it is being made, or with a
 	 * `total` of 1, other tools go first.  The offset 0 chooses the snapshot for this tool.
@@ -67,6 +68,8 @@ enum report {
 	REPORT_BEHIND,		/* and a majority has applied them long before */
 	REPORT_NODES,		/* so many nodes should have a replica; 0: it states a count */
 	REPORT_BY_NODES,	/* the majority is counted among these nodes */
+	REPORT_OUTVOTED,	/* a majority has had another digest */
+	REPORT_NEEDS_FORCE,	/* it waits, and only such replicas have the newest state */
 	REPORT_WORDS
 };
 

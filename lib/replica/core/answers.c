@@ -44,6 +44,8 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_BEHIND] = core->backlog.behind.lasts,
 		[REPORT_NODES] = core->each_node ? most(voters->size, voters->weighted_nodes) : 0,
 		[REPORT_BY_NODES] = voters_count_by_nodes(voters),
+		[REPORT_OUTVOTED] = core->is_outvoted,
+		[REPORT_NEEDS_FORCE] = core->awaits_force && !core->stopped,
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;
@@ -80,11 +82,12 @@ failed_answer(struct answers *answers, const struct core *core)
 }
 
 static cs_error_t
-restart_answer(struct core *core, bool chooses)
+restart_answer(struct core *core, bool chooses, bool forces)
 {
 	if (core->view.active && core->status.state != REPLICA_WAITING)
 		return CS_ERR_EXIST;
 	(chooses ? core_choose : core_restart)(core);
+	core->restart_is_forced = forces;
 	return CS_OK;
 }
 
@@ -166,7 +169,7 @@ question_answer(struct answers *answers, struct core *core, const void *data, si
 	case OPERATOR_SKIP:
 		return core_skip(core, head->position - 1);
 	case OPERATOR_RESTART:
-		return restart_answer(core, head->position != 0);
+		return restart_answer(core, head->position != 0, head->serial == 1);
 	case OPERATOR_READ:
 		return read_answer(answers, core, now_ns);
 	case OPERATOR_WRITE:

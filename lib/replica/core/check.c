@@ -164,11 +164,11 @@ check_admits_snapshot(struct core *core)
 }
 
 /* An outvoted replica gives no snapshot, because the recipient would serve the wrong state.  The
- * exception is the first view of a history, for which an operator's restart has chosen it. */
+ * exception is the first view of a history, for which a forced restart has chosen it. */
 bool
 check_allows_copy(const struct core *core)
 {
-	return !core->is_outvoted || core->view.electorate.founding;
+	return !core->is_outvoted || (core->view.electorate.founding && core->gives_outvoted);
 }
 
 static bool

@@ -124,6 +124,8 @@ close_tick(struct core *core, uint64_t now_ns)
 	if (close->state == CLOSE_NONE || core_has_closed(core))
 		return NEVER;
 	close->result = result_find(core);
+	close->is_last = core->member_count == 1
+	    || (view->active && core->member_count <= view->closer_count);
 	/* A silent daemon ends the wait only if nobody needs the vote or the state. */
 	if (close->result == REPLICA_CLOSED_KEPT
 	    || (core->member_count == 1 && close->parted_ns == 0))

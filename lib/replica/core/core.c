@@ -202,6 +202,7 @@ core_restart_withdraw(struct core *core)
 		return;
 	core_note(core, "The order to restart has lapsed.");
 	core->restart = RESTART_NONE;
+	core->restart_is_forced = false;
 	core->round_due = true;
 }
 

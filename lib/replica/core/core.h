@@ -61,8 +61,14 @@ cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64
     void *cookie);
 /* Whether the daemon has recorded that there has been a state. */
 enum core_mark { MARK_ABSENT, MARK_UNKNOWN, MARK_UNSYNCED, MARK_STORED };
-/* `overflows`: the daemon had no room for some names. */
-void core_on_mark(struct core *core, enum core_mark mark, bool overflows);
+/* `history` is that of the mark, or 0.  `overflows`: the daemon had no room for some names. */
+void core_on_mark(struct core *core, enum core_mark mark, uint32_t history, bool overflows);
+/* The daemon knows that this history was closed cleanly; 0: none was. */
+void core_on_end(struct core *core, uint32_t history);
+/* The replica knows of a state that may have ended, so the host should ask the daemon again. */
+bool core_awaits_end(const struct core *core);
+/* If the replica leaves now, it closes `node_history` cleanly, and the host records that. */
+bool core_ends_history(const struct core *core);
 /* Whether the daemon records the history of its node, and what it has; 0: nothing yet.  If that
  * has replaced the state, it is as with core_renew(). */
 void core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_t new_id);
@@ -86,6 +92,8 @@ cs_error_t core_skip(struct core *core, uint64_t index);
 void core_resign(struct core *core);
 /* After core_resign() or core_close(), for a program that gets no such report. */
 void core_notice_waive(struct core *core);
+/* After core_close(), for a program that misses that report.  The others wait for the lease. */
+void core_notice_cancel(struct core *core);
 /* The host goes on as before, until core_has_closed(). */
 void core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns);
 bool core_has_closed(const struct core *core);

@@ -169,12 +169,31 @@ start_is_possible(const struct core *core, struct verdict *verdict)
 }
 
 static bool
+survivor_is_outvoted(const struct round *round, const struct hello *best)
+{
+	const struct verdict taken = { .source = best };
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (election_is_synced(&taken, round->hello[i])
+		    && !hello_has(round->hello[i], HELLO_OUTVOTED))
+			return false;
+	return true;
+}
+
+/* A member without HELLO_GUARDS would begin the history, and all need the same verdict. */
+static bool
 restart_is_possible(const struct core *core, struct verdict *verdict)
 {
-	if (2 * core->round.hello_count <= round_size(&core->round))
+	const struct round *round = &core->round;
+	const bool is_guarded = round_count(round, HELLO_GUARDS) == round->hello_count
+	    && round_count(round, HELLO_FORCED) == 0;
+
+	if (2 * round->hello_count <= round_size(round))
 		verdict->lacks = LACKS_MAJORITY;
-	else if (core->round.hello_count < core->member_count)
+	else if (round->hello_count < core->member_count)
 		verdict->lacks = LACKS_MEMBER;
+	else if (verdict->is_outvoted && is_guarded)
+		verdict->lacks = LACKS_VOTERS;
 	return verdict->lacks == LACKS_ANSWERS;
 }
 
@@ -187,6 +206,7 @@ founding_decide(const struct core *core, struct verdict *verdict)
 	const struct hello *best = survivor_find(round, chosen);
 
 	verdict->best = best;
+	verdict->is_outvoted = survivor_is_outvoted(round, best);
 	verdict->contested = rival_find(round, best) != nullptr;
 	if (verdict->contested && chosen == nullptr)
 		verdict->lacks = LACKS_CHOICE;

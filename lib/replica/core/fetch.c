@@ -63,6 +63,9 @@ snapshot_is_first(const struct view *view, const struct snapshot *snapshot)
 void
 snapshot_install(struct core *core, struct snapshot *snapshot)
 {
+	/* After a mismatch of digests, equal logs prove nothing about the states. */
+	core->disk.keeps_journal |= !core->view.is_descendant || core->is_undecided
+	    || core->is_outvoted;
 	if (core->origin != 0 && core->origin != core->view.origin) {
 		core_note(core, "The history %016" PRIx64 " replaces the state that this replica "
 		    "had at position %" PRIu64 " of the history %016" PRIx64 ".", core->view.origin,

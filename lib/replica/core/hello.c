@@ -106,23 +106,34 @@ hello_own(const struct core *core, struct hello *hello)
 	lineage_end_at(&hello->lineage, core->log.end, core->log_term);
 }
 
-/* A replica that misses a state omits HELLO_WHOLE, so that no empty history begins. */
+/* A replica that misses a directory omits HELLO_WHOLE, because that may have another history. */
+static uint64_t
+start_flags(const struct core *core)
+{
+	const bool may_be_lost = core->witness || (core->unsure && core->overflows);
+	const bool awaits = core->knows_stored || (core->settings.waits_if_lost && may_be_lost);
+	/* A first start must not overtake the restart, because it may take another state. */
+	const uint64_t whole = core->whole && !restart_is_suspended(core) ? HELLO_WHOLE : 0u;
+
+	if (core->origin != 0)
+		return whole;
+	if (core->disk.damaged)
+		return HELLO_DAMAGED;
+	if (!awaits)
+		return whole;
+	return core->knows_stored || core->settings.durable ? HELLO_AWAITS : HELLO_AWAITS | whole;
+}
+
 static uint64_t
 hello_flags(const struct core *core)
 {
-	const bool damaged = core->disk.damaged && core->origin == 0;
-	const bool may_be_lost = core->witness || (core->unsure && core->overflows);
-	const bool may_return = core->knows_stored || (core->settings.waits_if_lost && may_be_lost);
-	const bool awaits = may_return && core->origin == 0;
 	const bool restarts = core->restart != RESTART_NONE && !restart_is_suspended(core);
-	/* A first start must not overtake the restart, because it may take another state. */
-	const bool whole = core->whole && !restart_is_suspended(core);
 	const bool is_restoring = core->restoring != RESTORE_NONE
 	    || !durable_has(core, core->disk.state_serial);
 
-	return HELLO_PROTOCOL | (restarts ? HELLO_RESTART : 0u)
+	return HELLO_PROTOCOL | HELLO_GUARDS | start_flags(core) | (restarts ? HELLO_RESTART : 0u)
+	    | (restarts && core->restart_is_forced ? HELLO_FORCED : 0u)
 	    | (restarts && core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
-	    | (damaged ? HELLO_DAMAGED : awaits ? HELLO_AWAITS : whole ? HELLO_WHOLE : 0u)
 	    | (core->disk.is_copy ? HELLO_COPY : 0u)
 	    | (core->disk.is_stand_in ? HELLO_STAND_IN : 0u)
 	    | (core->is_unconfirmed ? HELLO_UNCONFIRMED : 0u)

@@ -71,6 +71,13 @@ core_notice_waive(struct core *core)
 	lease_release(core);
 }
 
+void
+core_notice_cancel(struct core *core)
+{
+	assert(core->close.state != CLOSE_NONE && core->lease.until_ns == 0);
+	core->lease.awaits_notice = false;
+}
+
 bool
 lease_notice_is_due(const struct core *core)
 {

@@ -4,6 +4,9 @@
  * The daemon records the last history of its node.  A restart or restore needs a majority of the
  * replicas, so each later majority has a node that knows of it.  That node keeps the others from
  * resuming the history that was replaced.
+ *
+ * The daemons also record that a history in memory was closed cleanly.  Its marks then tell of no
+ * loss.  An end names one history, so it says nothing about any other.
  */
 #include "lib/replica/core/parts.h"
 
@@ -18,10 +21,16 @@ record_make(uint64_t origin, uint64_t start)
 }
 
 static bool
+records_match(uint32_t a, uint32_t b)
+{
+	return a != 0 && b != 0 && (a | RECORD_UNFORCED) == (b | RECORD_UNFORCED);
+}
+
+static bool
 node_knows_other(const struct core *core, uint64_t origin)
 {
 	return core->marks_history && core->node_history != 0
-	    && (core->node_history | RECORD_UNFORCED) != record_make(origin, REPLICA_START_NONE);
+	    && !records_match(core->node_history, record_make(origin, REPLICA_START_NONE));
 }
 
 static void
@@ -44,10 +53,60 @@ state_is_replaced(const struct core *core)
 	    && is_forced && is_news;
 }
 
-void
-core_on_mark(struct core *core, enum core_mark mark, bool overflows)
+static void
+witness_note(struct core *core, uint32_t record)
 {
-	core->witness |= mark == MARK_UNSYNCED || mark == MARK_STORED;
+	if (records_match(record, core->ended))
+		return;
+	core->witnessed = !core->witness || records_match(record, core->witnessed) ? record : 0;
+	core->witness = true;
+}
+
+void
+node_history_witness(struct core *core, uint64_t origin)
+{
+	witness_note(core, record_make(origin, REPLICA_START_NONE));
+}
+
+bool
+core_awaits_end(const struct core *core)
+{
+	return core->origin == 0 && core->witnessed != 0 && !core->view.active;
+}
+
+void
+core_on_end(struct core *core, uint32_t history)
+{
+	core->ended = history;
+	if (!core_awaits_end(core) || !records_match(core->witnessed, history))
+		return;
+	assert(core->witness);
+	core->witness = false;
+	core->witnessed = 0;
+	core->disk.serial++;
+	core->round_due = true;
+}
+
+/* The only voter is the only quorum, so the history cannot continue without it. */
+bool
+core_ends_history(const struct core *core)
+{
+	const struct voters *set = core->electorate.set;
+	const bool is_only_voter = set[NEW].count == 1 && set[OLD].count == 0
+	    && set[NEW].voter[0].id == core->settings.id;
+	const bool is_recorded = core->marks_history
+	    && records_match(core->node_history, record_make(core->origin, REPLICA_START_NONE));
+
+	if (core->settings.durable || core->stopped)
+		return false;
+	return core->close.is_last && is_only_voter && is_recorded;
+}
+
+void
+core_on_mark(struct core *core, enum core_mark mark, uint32_t history, bool overflows)
+{
+	if (mark == MARK_UNSYNCED || mark == MARK_STORED)
+		witness_note(core, history);
 	core->unsure = mark == MARK_UNKNOWN;
 	core->overflows = overflows;
 	core->unmarked = mark != MARK_STORED;
@@ -68,12 +127,15 @@ core_node_history(struct core *core, bool is_recorded, uint32_t history, uint64_
 }
 
 /* Returns whether the daemon should record now that there is a state.  Until its first snapshot is
- * made, a first start has no state that could be lost. */
+ * made and stored, a first start has no state that could be lost. */
 bool
 core_mark_is_due(const struct core *core)
 {
 	const bool is_first_start = core->start != REPLICA_START_OPERATOR && !core->is_rival;
-	const bool lacks_first_state = is_first_start && core->restoring == RESTORE_OWN;
+	const bool is_unstored = core->electorate.founding
+	    && !durable_has(core, core->disk.ack_serial);
+	const bool lacks_first_state = is_first_start
+	    && (core->restoring == RESTORE_OWN || is_unstored);
 
 	return core->unmarked && core->origin != 0 && !lacks_first_state;
 }

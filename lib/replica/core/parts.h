@@ -58,6 +58,7 @@ struct verdict {
 	    LACKS_RECORD, LACKS_HISTORY, LACKS_UPGRADE
 	} lacks;			/* without a source */
 	const struct hello *best;
+	bool is_outvoted;		/* only outvoted replicas have the log of `best` */
 	uint32_t older_nodeid;		/* with LACKS_UPGRADE */
 };
 [[nodiscard]] bool election_decide(const struct core *core, struct verdict *verdict);
@@ -138,6 +139,8 @@ bool state_is_replaced(const struct core *core);
 /* False: this replica stays out of the view that begins. */
 [[nodiscard]] bool node_history_admits(struct core *core, const struct verdict *verdict,
     uint64_t now_ns);
+/* A member has a state of this history. */
+void node_history_witness(struct core *core, uint64_t origin);
 /* Records the history of the view, once the directory has it. */
 void node_history_follow(struct core *core);
 /* Records it at once, although this replica lacks its state. */

@@ -124,7 +124,8 @@ state_notice(struct core *core, const struct hello *hello)
 	const bool is_stored = has_state && hello->electorate.durable_from != 0;
 	const bool is_news = core->origin == 0 && !core->knows_stored;
 
-	core->witness |= has_state;
+	if (has_state)
+		node_history_witness(core, hello->says.origin);
 	if (is_stored && is_news) {
 		core->knows_stored = true;
 		core->disk.serial++;

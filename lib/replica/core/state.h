@@ -106,6 +106,7 @@ struct view {
 	bool newcomers;			/* a member is on its way to a vote */
 	bool heirs_failed;		/* some have failed on a command, and all others close */
 	uint32_t closer_count;		/* of the members that have said that they close */
+	bool is_descendant;		/* its log is proven to continue the own state */
 	bool asked;			/* this replica has asked for the next round */
 	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
 	uint64_t origin;
@@ -232,6 +233,8 @@ struct durability {			/* what the host's store has of this replica */
 	uint64_t taken;			/* the store has the entries before it */
 	bool snapshot_due;		/* until the store has taken `restore` */
 	bool replaced;			/* by a backup or a skip, until the store has a snapshot */
+	bool keeps_journal;		/* the next snapshot may lack stored commands */
+	unsigned int kept_number;	/* of a file with such a state; 0: there is none */
 	bool damaged;			/* the store has lost a state */
 	bool rotten;			/* its file must be written anew */
 	bool is_stand_in;		/* it was empty, and has got all that it has from others */
@@ -259,6 +262,7 @@ struct closing {
 		CLOSE_DONE, CLOSE_LEFT	/* after CLOSE_BEGUN, and after CLOSE_LEAVING */
 	} state;
 	replica_closed_t result;	/* if it leaves now */
+	bool is_last;			/* and no other member stays */
 	uint64_t hurry_ns, deadline_ns;
 	uint64_t linger_ns;		/* how long the last one waits after `parted_ns` */
 	uint64_t heard_ns;		/* the last message of a view */
@@ -326,6 +330,7 @@ struct backlog {
 
 struct core;
 struct core_settings {
+	const char *name;		/* for the commands that a status advises; may be NULL */
 	uint64_t id;			/* random; only core_on_load() brings one back */
 	uint64_t first_term;		/* above the terms of earlier histories, if possible */
 	uint64_t lease_ns;
@@ -351,6 +356,8 @@ struct core {
 	bool each_node, whole, stopped;
 	bool holds;			/* it has stopped, but the program still gives its state */
 	enum { RESTART_NONE, RESTART_NEWEST, RESTART_OWN } restart;
+	bool restart_is_forced;
+	bool gives_outvoted;		/* a forced restart has chosen the state of this history */
 	uint64_t members_serial;	/* counts the changes of the members */
 	uint64_t restart_serial;	/* of the members that the restart is for; 0: for any */
 	uint64_t survivors;		/* the sum of the ids with a state in a round that stood */
@@ -359,6 +366,8 @@ struct core {
 	uint64_t promised, proposed;
 	uint64_t run_id;		/* the id that this process began with */
 	bool witness;			/* there has been a state */
+	uint32_t witnessed;		/* the record of its history; 0: of several, or unknown */
+	uint32_t ended;			/* the record of a history that was closed cleanly */
 	bool knows_stored;		/* a member has had its state in a directory */
 	bool unsure;			/* its node may have forgotten one */
 	bool unmarked;			/* a start awaits core_marked() */
@@ -422,7 +431,7 @@ struct core {
 	uint64_t why_number;
 	char why_waiting[REASON_BYTES];
 	char why_warned[REASON_BYTES];	/* see core_warn() */
-	bool awaits_choice, awaits_lost;	/* two of the reasons for a wait */
+	bool awaits_choice, awaits_lost, awaits_force;	/* some of the reasons for a wait */
 	bool wait_alarms;		/* the log gets the reason */
 	struct replica_status status;
 	bool status_changed;

@@ -41,9 +41,9 @@ ready_explain(const struct core *core)
 		    "state. The digest probably changes with a snapshot and restore. Fix the "
 		    "program.";
 	else if (core->check.disputed)
-		why.text = "The replica is ready, but the digests differ, and none has a majority. "
-		    "Copies do not count. Stop the clients, back up a correct replica with --node, "
-		    "and restore that.";
+		why.text = "The replica is ready, but the digests differ, and the replicas cannot "
+		    "tell which one is correct. Stop the clients, back up a correct replica with "
+		    "--node, and restore that.";
 	else if (core->disk.compaction_error != 0)
 		why.text = "The replica is ready, but its directory cannot be compacted: $. It "
 		    "goes on until the disk is full.";
@@ -76,6 +76,11 @@ ready_explain(const struct core *core)
 		    "state of the others. Use corosync-replicatool restore to replace that.";
 	else if (core->disk.damaged)
 		why.text = "The replica is ready. Its directory was damaged, and is filled again.";
+	else if (core->disk.kept_number != 0)
+		why = (struct why) { REPLICA_READY, "The replica is ready. Its directory keeps a "
+		    "replaced state as " STORE_KEPT_PREFIX "#. Check that with "
+		    "corosync-replicatool inspect, and then remove it.", core->disk.kept_number,
+		    true };
 	why.alarms = why.text != why_ready && why.text != why_stalled;
 	return why;
 }

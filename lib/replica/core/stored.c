@@ -91,7 +91,13 @@ core_on_log_taken(struct core *core)
 void
 core_on_snapshot_taken(struct core *core)
 {
-	core->disk.snapshot_due = core->disk.replaced = false;
+	core->disk.snapshot_due = core->disk.replaced = core->disk.keeps_journal = false;
+}
+
+void
+core_on_kept(struct core *core, unsigned int number)
+{
+	core->disk.kept_number = number;
 }
 
 void

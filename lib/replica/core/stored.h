@@ -9,6 +9,7 @@
 #include "lib/replica/core/core.h"
 
 #define SUSPECT_SKIP_FILE	"replica.skip"
+#define STORE_KEPT_PREFIX	"replica.kept."	/* and a number; these keep replaced states */
 
 /* --- loading, before core_members() --- */
 
@@ -50,6 +51,8 @@ void core_flush(struct core *core);
 void core_on_log_taken(struct core *core);
 /* It has taken a whole snapshot, and the log behind it. */
 void core_on_snapshot_taken(struct core *core);
+/* The highest number among the files that keep replaced states; 0: there is none. */
+void core_on_kept(struct core *core, unsigned int number);
 /* Around each wait for the disk. */
 void core_on_write_begin(struct core *core, uint64_t now_ns);
 void core_on_write_end(struct core *core);

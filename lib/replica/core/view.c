@@ -159,6 +159,21 @@ view_is_interim(const struct core *core, const struct verdict *verdict)
 	    && voters_node_count(next) < next->count;
 }
 
+/* Of another history all entries count, and a state without any may be that of a backup. */
+static bool
+view_is_descendant(const struct verdict *verdict, const struct hello *own)
+{
+	const uint64_t proven = lineage_compare(&own->lineage, &verdict->source->lineage).proven;
+
+	if (hello_is_void(own))
+		return true;
+	if (verdict->replaces)
+		return false;
+	if (own->says.origin == verdict->source->says.origin)
+		return proven >= own->annex.commit;
+	return proven >= most(own->says.length, 1);
+}
+
 static void
 lineage_inherit(struct core *core, const struct verdict *verdict)
 {
@@ -199,6 +214,9 @@ history_enter(struct core *core, const struct verdict *verdict)
 	core->restart_ignored |= core->restart != RESTART_NONE && core->origin == 0
 	    && !verdict->founds;
 	core->restart = RESTART_NONE;
+	core->restart_is_forced = false;
+	if (verdict->founds || round_count(round, HELLO_FORCED) > 0)
+		core->gives_outvoted = round_count(round, HELLO_FORCED) > 0;
 	if (!verdict->founds)
 		return;
 	core->start = round_count(round, HELLO_RESTART | HELLO_REPLACES) > 0
@@ -208,8 +226,8 @@ history_enter(struct core *core, const struct verdict *verdict)
 	    : REPLICA_START_FIRST;
 	core->restart_ignored = core->disk.is_stand_in = false;
 	if (core->start == REPLICA_START_LOST)
-		core_note(core, "An earlier state is LOST, and the replicas begin empty. With the "
-		    "option wait_if_lost they would have waited for it.");
+		core_note(core, "An earlier state is LOST, and the replicas begin empty, because "
+		    "their option wait_if_lost is off.");
 	else if (core->start == REPLICA_START_OPERATOR && !verdict->replaces)
 		core_note(core, "A restart goes on from position %" PRIu64 " of node %" PRIu64 ". "
 		    "Commands that only absent replicas have are dropped.", core->view.start,
@@ -296,6 +314,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != nullptr
 	    || voters_find(&view->electorate.set[OLD], own.id) != nullptr;
 	view->is_interim = view_is_interim(core, verdict);
+	view->is_descendant = view_is_descendant(verdict, &own);
 	if (!history_admits(core, verdict, &own, now_ns)
 	    || !node_history_admits(core, verdict, now_ns))
 		return;

@@ -10,6 +10,7 @@
 
 #define NODES_TEXT_BYTES	52
 #define NODE_TEXT_BYTES		(sizeof ", 4294967295 and more.")
+#define NAME_SHOWN_MAX		40u
 
 struct node_list {
 	uint32_t count;
@@ -107,10 +108,16 @@ nodes_print(char text[NODES_TEXT_BYTES], const char *title, const struct node_li
 static bool
 volumes_are_awaited(const struct core *core)
 {
-	const uint32_t new_count = core->settings.waits_if_lost ? 0
-	    : round_count(&core->round, HELLO_KNOWS_STORED);
+	for (uint32_t i = 0; i < core->round.hello_count; i++) {
+		const struct hello *hello = core->round.hello[i];
+		const bool is_new = !core->settings.waits_if_lost
+		    && hello_has(hello, HELLO_KNOWS_STORED);
+		const bool has_directory = (hello->preface.traits & TRAIT_DISK) != 0;
 
-	return round_count(&core->round, HELLO_AWAITS) > new_count;
+		if (hello_has(hello, HELLO_AWAITS) && has_directory && !is_new)
+			return true;
+	}
+	return false;
 }
 
 static const char *
@@ -125,14 +132,6 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return " Start the others, or use corosync-replicatool salvage or restore.";
 	if (verdict->lacks == LACKS_HISTORY)
 		return " Start the others, or use corosync-replicatool restore or restart.";
-	if (verdict->lacks == LACKS_STATE && round_count(&core->round, HELLO_KNOWS_STORED) > 0)
-		return " Start the old replicas. If they are gone, use corosync-replicatool "
-		    "restore, or restart --force to begin empty.";
-	if (verdict->lacks == LACKS_STATE)
-		return " Check the paths. Use corosync-replicatool restore, or restart --force to "
-		    "begin empty.";
-	if (verdict->lacks == LACKS_RECORD)
-		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
 		return "";
 	/* An absent replica may have commands that a restart would drop. */
@@ -212,6 +211,47 @@ copies_explain(char text[REASON_BYTES], const struct core *core)
 }
 
 static void
+outvoted_explain(char text[REASON_BYTES], const struct hello *best)
+{
+	(void) snprintf(text, REASON_BYTES, "No majority, and the newest state here, on node %u, "
+	    "has had a wrong digest. Start the others, or restore a backup. A restart takes that "
+	    "state only with --force.", (unsigned int) best->nodeid);
+}
+
+/* Returns the name if it fits into a reason, and if a shell needs no quotes for it. */
+static const char *
+name_for_command(const char *name)
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+	    "0123456789._-";
+
+	if (name == nullptr || name[0] == '-' || strlen(name) > NAME_SHOWN_MAX)
+		return "NAME";
+	return name[strspn(name, plain)] == '\0' ? name : "NAME";
+}
+
+static const char *
+loss_find(const struct core *core, const struct verdict *verdict)
+{
+	if (verdict->lacks == LACKS_RECORD)
+		return "A state may be lost: a daemon has recorded too many names. See "
+		    "corosync-replicatool forget.";
+	if (round_count(&core->round, HELLO_KNOWS_STORED) > 0)
+		return "An earlier state is LOST. Start the old replicas, or restore a backup.";
+	if (volumes_are_awaited(core))
+		return "An earlier state is LOST. Check the paths and volumes, or restore a "
+		    "backup.";
+	return "An earlier state is LOST, because its replicas did not close. Restore a backup.";
+}
+
+static void
+loss_explain(char text[REASON_BYTES], const struct core *core, const struct verdict *verdict)
+{
+	(void) snprintf(text, REASON_BYTES, "%s To begin empty: corosync-replicatool restart %s "
+	    "--force", loss_find(core, verdict), name_for_command(core->settings.name));
+}
+
+static void
 absence_explain(char text[REASON_BYTES], const struct core *core, const struct verdict *verdict)
 {
 	static const char *const texts[] = {
@@ -227,10 +267,6 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 		[LACKS_MEMBER] = "A member of the group does not answer. It may have a state.",
 		[LACKS_NODES] = "No replica here has a state. The first start waits for all nodes "
 		    "of the cluster.",
-		[LACKS_STATE] = "An earlier state is LOST. The replicas wait for their "
-		    "directories.",
-		[LACKS_RECORD] = "A state may be lost: a daemon has recorded too many names. See "
-		    "corosync-replicatool forget.",
 		[LACKS_HISTORY] = "This node has had another history, so the state here may be "
 		    "outdated.",
 	};
@@ -273,7 +309,9 @@ status_explain(struct core *core, const struct verdict *verdict)
 	core->awaits_choice = verdict->lacks == LACKS_CHOICE;
 	core->awaits_lost = verdict->lacks == LACKS_STATE || (verdict->lacks == LACKS_DIRECTORY
 	    && core->round.hello_count >= round_size(&core->round));
+	core->awaits_force = lacks_voters && verdict->is_outvoted;
 	core->wait_alarms = core->awaits_choice || core->awaits_lost || is_outdated
+	    || core->awaits_force
 	    || verdict->lacks == LACKS_RECORD || verdict->lacks == LACKS_HISTORY
 	    || verdict->lacks == LACKS_UPGRADE;
 	if (verdict->lacks == LACKS_UPGRADE)
@@ -282,6 +320,10 @@ status_explain(struct core *core, const struct verdict *verdict)
 		    "leaves. Restart that program with a newer library.", verdict->older_nodeid);
 	else if (core->awaits_choice)
 		choice_explain(text, &core->round, verdict->best);
+	else if (core->awaits_force)
+		outvoted_explain(text, verdict->best);
+	else if (verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_RECORD)
+		loss_explain(text, core, verdict);
 	else if (is_outdated)
 		outdated_explain(text, &core->round);
 	else if (lacks_voters && round_count(&core->round, HELLO_COPY) > 0)

@@ -71,6 +71,8 @@ enum : uint64_t {
 	HELLO_OUTDATED = 1 << 25,	/* a restart or restore has replaced its state */
 	HELLO_BOUNDS = 1 << 26,		/* in a directory: its promises and HELLO_RELEASES count */
 	HELLO_OUTVOTED = 1 << 27,	/* a majority has had another digest; see check.c */
+	HELLO_GUARDS = 1 << 28,		/* it takes an outvoted state only with the next flag */
+	HELLO_FORCED = 1 << 29,		/* the operator has ordered its restart with --force */
 	/* Each HELLO has these.  A replica without them follows other rules. */
 	HELLO_PROTOCOL = HELLO_MODERN | HELLO_LINEAGE | HELLO_NODES,
 };

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -184,6 +185,46 @@ file_rename(void *context, const char *from, const char *to)
 	return 0;
 }
 
+/* A failure leaves no part of a copy behind. */
+static int
+file_copy(struct directory *directory, const char *from, const char *to)
+{
+	const int source = file_open(directory, from, O_RDONLY);
+	const int copy = source < 0 ? source
+	    : file_open(directory, to, O_WRONLY | O_CREAT | O_EXCL);
+	ssize_t count = 1;
+	int error = copy;
+
+	while (copy >= 0 && count > 0)
+		count = TEMP_FAILURE_RETRY(sendfile(copy, source, nullptr, CACHED_BYTES));
+	if (copy >= 0) {
+		error = count < 0 ? -errno : outcome(fdatasync(copy));
+		(void) close(copy);
+		if (error != 0)
+			(void) unlinkat(directory->fd, to, 0);
+	}
+	if (source >= 0)
+		(void) close(source);
+	return error;
+}
+
+/* An attempt that a crash has interrupted may have made the link.  Some file systems have none. */
+static int
+file_link(void *context, const char *from, const char *to)
+{
+	struct directory *directory = context;
+	struct stat file, other;
+
+	if (linkat(directory->fd, from, directory->fd, to, 0) == 0)
+		return 0;
+	if (errno == EPERM || errno == EOPNOTSUPP || errno == ENOSYS)
+		return file_copy(directory, from, to);
+	if (errno != EEXIST || fstatat(directory->fd, from, &file, 0) != 0
+	    || fstatat(directory->fd, to, &other, AT_SYMLINK_NOFOLLOW) != 0)
+		return -errno;
+	return file.st_dev == other.st_dev && file.st_ino == other.st_ino ? 0 : -EEXIST;
+}
+
 static int
 file_remove(void *context, const char *name)
 {
@@ -320,7 +361,8 @@ directory_peek(struct directory *directory, const char *path)
 {
 	*directory = (struct directory) { .path = path, .mode = O_RDONLY | O_NONBLOCK,
 	    .locked.fd = -1, .lock = MAP_FAILED, .files = { directory, file_write, file_read,
-	    file_size, file_sync, file_rename, file_remove, file_check, file_uncache } };
+	    file_size, file_sync, file_rename, file_remove, file_check, file_uncache,
+	    file_link } };
 	directory->fd = descriptor_lift(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 	return directory->fd < 0 ? -errno : 0;
 }

@@ -34,6 +34,8 @@ struct files {
 	int (*check)(void *context, const char *name);
 	/* The next reads of the first `len` bytes, which are synced, go to the disk. */
 	void (*uncache)(void *context, const char *name, uint64_t len);
+	/* Gives the file a second name.  -EEXIST: another file has that. */
+	int (*link)(void *context, const char *from, const char *to);
 };
 
 struct buffer {

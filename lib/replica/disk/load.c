@@ -171,11 +171,21 @@ store_salvage(struct store *store, const struct files *files, const char *file, 
 	return error;
 }
 
+/* An earlier damaged file may have the only state, so it stays too. */
 static int
 damage_set_aside(struct store *store, const struct core *core)
 {
 	const struct files *files = store->journal.files;
+	uint64_t size;
+	int number = files->size(files->context, STORE_DAMAGED_FILE, &size);
 
+	if (number == 0)
+		number = kept_add(files, STORE_DAMAGED_FILE);
+	if (number < 0 && number != -ENOENT)
+		return number;
+	if (number > 0)
+		core_note(core, "The earlier " STORE_DAMAGED_FILE " is kept as %s.",
+		    kept_name((unsigned int) number));
 	store->base_bytes = 0;
 	core_note(core, "The directory is damaged. Its file is kept as " STORE_DAMAGED_FILE
 	    ", which corosync-replicatool inspect and salvage can read.");
@@ -209,6 +219,8 @@ store_open(struct store *store, const struct files *files, const char *name, uin
 		error = journal_begin(store, core->settings.id);
 	store->used = files->size(files->context, STORE_USED_FILE, &size) == 0;
 	core_on_directory(core, store->used);
+	store->kept_number = kept_find(files);
+	core_on_kept(core, store->kept_number);
 	store->error = error;
 	return error == 0;
 }

@@ -202,6 +202,8 @@ next_take(struct store *store, struct core *core, const struct snapshot *source)
 	store->work.snapshot_index = source->index;
 	if (!store->work.is_optional)
 		store->snapshot_index = source->index;
+	store->work.keeps = core->disk.keeps_journal && store->has_snapshot;
+	assert(!store->work.keeps || !store->work.is_optional);
 	store->has_snapshot = true;
 	store->compact_index = NEVER;
 	store->next.serial = 0;
@@ -243,6 +245,18 @@ store_take(struct store *store, struct core *core, uint64_t now_ns)
 /* --- writing ------------------------------------------------------------------------------- */
 
 static int
+journal_keep(struct store *store)
+{
+	const int number = kept_add(store->journal.files, STORE_FILE);
+
+	if (number < 0)
+		return number;
+	store->work.kept_number = (unsigned int) number;
+	store->kept_number = kept_find(store->journal.files);
+	return 0;
+}
+
+static int
 next_write(struct store *store)
 {
 	struct journal *next = &store->next.journal;
@@ -252,6 +266,8 @@ next_write(struct store *store)
 		error = journal_append(next, &store->work.piece);
 	if (error == 0 && store->work.tail.len > 0)
 		error = journal_append(next, &store->work.tail);
+	if (error == 0 && store->work.keeps)
+		error = journal_keep(store);
 	if (error == 0 && store->work.publishes)
 		error = journal_publish(next, STORE_FILE);
 	if (strcmp(next->file, STORE_FILE) == 0) {
@@ -333,13 +349,18 @@ store_done(struct store *store, struct core *core, uint64_t now_ns)
 	if (store->error == 0) {
 		upkeep_done(store, core, now_ns);
 		next_done(store, core, now_ns);
+		core_on_kept(core, store->kept_number);
 	}
+	if (store->error == 0 && store->work.keeps)
+		core_note(core, "The replaced state is kept as %s in the directory, where "
+		    "corosync-replicatool inspect and salvage can read it.",
+		    kept_name(store->work.kept_number));
 	if (store->error == 0 && (store->work.batch.len > 0 || store->work.publishes))
 		core_synced(core, store->serial, store->end, now_ns);
 	record_clear(&store->work.batch, true);
 	record_clear(&store->work.piece, store->next.serial != 0);
 	record_clear(&store->work.tail, store->next.serial != 0);
-	store->work.begins = store->work.publishes = false;
+	store->work.begins = store->work.publishes = store->work.keeps = false;
 	store->work.next_error = 0;
 }
 

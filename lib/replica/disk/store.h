@@ -18,6 +18,7 @@
 #define STORE_NEXT_FILE		"replica.next"
 #define STORE_DAMAGED_FILE	"replica.damaged"
 #define STORE_USED_FILE		"replica.used"	/* a state has been here */
+#define STORE_KEPT_MAX		8u		/* files with STORE_KEPT_PREFIX */
 
 enum { STORE_PIECE = 1, STORE_BATCH };
 
@@ -42,6 +43,7 @@ struct store {
 
 	struct journal journal;
 	bool has_snapshot, used;
+	unsigned int kept_number;	/* see kept_find() */
 	uint64_t snapshot_index;
 	uint64_t base_bytes;		/* the size of the journal when it began */
 	uint64_t serial, end, commit;	/* of the state and the log in the last batch */
@@ -65,6 +67,8 @@ struct store {
 	struct {			/* what store_write() does */
 		struct buffer batch, piece, tail;
 		bool drops, begins, publishes;
+		bool keeps;		/* the present journal stays as a copy */
+		unsigned int kept_number;	/* of that copy, once it exists */
 		bool is_optional;	/* the present journal can go on without the next one */
 		int next_error;		/* and must */
 		bool looks, probes, reads, is_rotten;
@@ -92,6 +96,13 @@ void store_write(struct store *store);
  * store_vanish() instead, or opens the directory again for a core without a state. */
 void store_done(struct store *store, struct core *core, uint64_t now_ns);
 void store_vanish(struct core *core);
+
+/* The name of a copy, whose number is 1 to STORE_KEPT_MAX. */
+const char *kept_name(unsigned int number);
+/* Returns the highest number among the copies, or 0. */
+unsigned int kept_find(const struct files *files);
+/* Returns the number of the new copy, or a negative errno.  -EMLINK: all numbers are in use. */
+[[nodiscard]] int kept_add(const struct files *files, const char *file);
 
 /* The parts of these three steps that look after the directory. */
 void upkeep_take(struct store *store, uint64_t now_ns);

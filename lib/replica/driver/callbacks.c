@@ -69,7 +69,7 @@ changed_is_wanted(const struct replica *replica)
 		return false;
 	if (!flag_read(&replica->closing))
 		return true;
-	return replica->changed_on_close && replica->batch.ends_lead;
+	return replica->batch.ends_lead;
 }
 
 /* Called without the lock.  False: this callback or an earlier one has failed. */

@@ -73,6 +73,7 @@ jobs_announce(struct replica *replica)
 	const struct core *core = &replica->core;
 	struct itimerspec time = {};
 
+	__atomic_store_n(&replica->has_stopped, core->stopped, __ATOMIC_RELAXED);
 	if (core->requests.earliest_ns < replica->timer_ns) {
 		replica->timer_ns = core->requests.earliest_ns;
 		time.it_value = steady_wait(shell_now_ns(replica), replica->timer_ns);
@@ -302,7 +303,7 @@ error_explain(cs_error_t error)
 	if (error == CS_ERR_ACCESS)
 		return "This user may not connect to the daemon.  See uidgid in corosync.conf(5).";
 	if (error == CS_ERR_EXIST)
-		return "This process has another replica of the same name.";
+		return "An earlier replica of the same name in this process has not left yet.";
 	if (error == CS_ERR_NOT_SUPPORTED)
 		return "The cluster has no node list, so the program must state the count.";
 	if (error == CS_ERR_NO_MEMORY || error == CS_ERR_NO_RESOURCES)
@@ -311,6 +312,27 @@ error_explain(cs_error_t error)
 	if (error == CS_ERR_VERSION)
 		return "The daemon is that of the distribution, which this library cannot use.";
 	return error == CS_ERR_TRY_AGAIN ? "The daemon is starting." : "No daemon runs.";
+}
+
+/* The end of the earlier history may reach the daemon after this replica has connected. */
+static void
+end_follow(struct replica *replica, struct node_mark *mark)
+{
+	if (!core_awaits_end(&replica->core) || !mark_end_is_due(mark))
+		return;
+	shell_settle(replica);
+	(void) pthread_mutex_unlock(&replica->lock);
+	mark_end_read(mark);
+	(void) pthread_mutex_lock(&replica->lock);
+	core_on_end(&replica->core, mark->ended);
+}
+
+static uint64_t
+keys_pause_ns(const struct core *core)
+{
+	if (core_mark_is_due(core))
+		return MARK_LOOK_NS;
+	return core_awaits_end(core) ? MARK_END_LOOK_NS : WAIT_NS_MAX;
 }
 
 /* Follows a reload, and sets the mark.  False: the connection has ended. */
@@ -322,6 +344,7 @@ keys_serve(struct replica *replica, struct joining *joining)
 	cs_error_t error;
 
 	shell_notes_write(replica, joining->cmap);
+	end_follow(replica, &joining->mark);
 	if (!marks && joining->fds[FD_CMAP].revents == 0)
 		return true;
 	shell_settle(replica);
@@ -342,6 +365,7 @@ static void
 connection_serve(struct replica *replica)
 {
 	struct joining joining = { .nodes_changed = true };
+	uint32_t ended = 0;
 	cs_error_t error;
 
 	(void) pthread_mutex_unlock(&replica->lock);
@@ -358,8 +382,9 @@ connection_serve(struct replica *replica)
 		nodes_report(replica, &joining);
 		while (events_take(replica, joining.fds[FD_QUORUM].revents)
 		    && keys_serve(replica, &joining) && replica_goes_on(replica))
-			events_wait(replica, joining.fds,
-			    core_mark_is_due(&replica->core) ? MARK_LOOK_NS : WAIT_NS_MAX);
+			events_wait(replica, joining.fds, keys_pause_ns(&replica->core));
+		if (replica->closed && core_ends_history(&replica->core))
+			ended = replica->core.node_history;
 	}
 	replica->connected = false;
 	replica->out_len = 0;
@@ -369,7 +394,11 @@ connection_serve(struct replica *replica)
 	if (error == CS_OK)
 		shell_notes_write(replica, joining.cmap);
 	(void) pthread_mutex_unlock(&replica->lock);
+	if (ended != 0)
+		mark_end_write(&joining.mark, ended);
 	(void) cpg_finalize(joining.cpg);
+	if (ended != 0)
+		mark_end_await(&joining.mark);
 	(void) cmap_finalize(joining.cmap);
 	(void) quorum_finalize(joining.quorum);
 	(void) pthread_mutex_lock(&replica->lock);

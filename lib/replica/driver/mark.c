@@ -35,6 +35,8 @@ mark_open(struct node_mark *mark, cmap_handle_t cmap, const char *name)
 		mark->overflows = overflow != 0;
 	replica_key_make(key, CMAP_ORIGIN_PREFIX, name);
 	mark->has_history = cmap_get_uint32(cmap, key, &mark->history) == CS_OK;
+	replica_key_make(mark->end_key, CMAP_ENDED_PREFIX, name);
+	mark->has_ends = cmap_get_uint32(cmap, mark->end_key, &mark->ended) == CS_OK;
 }
 
 static enum core_mark
@@ -50,7 +52,8 @@ mark_of(int begun)
 void
 mark_report(const struct node_mark *mark, struct core *core, uint64_t new_id)
 {
-	core_on_mark(core, mark_of(mark->begun), mark->overflows);
+	core_on_end(core, mark->ended);
+	core_on_mark(core, mark_of(mark->begun), mark->history, mark->overflows);
 	core_node_history(core, mark->has_history, mark->history, new_id);
 }
 
@@ -63,4 +66,34 @@ mark_write(struct node_mark *mark, uint32_t history)
 		(void) cmap_set_uint32(mark->cmap, mark->key, history);
 	}
 	return mark_read(mark) != CMAP_BEGUN_WRITING || clock_now_ns() >= mark->limit_ns;
+}
+
+bool
+mark_end_is_due(const struct node_mark *mark)
+{
+	return mark->has_ends && clock_now_ns() >= mark->look_ns;
+}
+
+void
+mark_end_read(struct node_mark *mark)
+{
+	(void) cmap_get_uint32(mark->cmap, mark->end_key, &mark->ended);
+	mark->look_ns = clock_now_ns() + MARK_END_LOOK_NS;
+}
+
+/* The daemon ends only a history that it has recorded, and a short one may still lack its mark. */
+void
+mark_end_write(const struct node_mark *mark, uint32_t history)
+{
+	if (mark->has_ends && cmap_set_uint32(mark->cmap, mark->key, history) == CS_OK)
+		(void) cmap_set_uint32(mark->cmap, mark->end_key, history);
+}
+
+void
+mark_end_await(const struct node_mark *mark)
+{
+	const uint64_t limit_ns = clock_now_ns() + MARK_WAIT_NS;
+
+	while (mark_read(mark) == CMAP_BEGUN_WRITING && clock_now_ns() < limit_ns)
+		clock_sleep(MARK_LOOK_NS);
 }

@@ -20,6 +20,7 @@
 #define LEASE_MS_DEFAULT	1000u
 #define LEASE_MS_MIN		50u
 #define LEAVE_WAIT_NS		(100 * MS_NS)	/* for the daemon, which may be frozen */
+#define END_WAIT_NS		SEC_NS		/* and for its record of the end of a history */
 #define CLOSE_LOOK_NS		(2 * MS_NS)
 #define SLEW_PART		10		/* by which a time service may slow the clock */
 #define BURST_BYTES		1024u		/* of open requests */
@@ -68,6 +69,7 @@ shell_put(struct replica *replica)
 
 	if (__atomic_sub_fetch(&replica->users, 1, __ATOMIC_ACQ_REL) > 0)
 		return;
+	name_release(replica);
 	snapshot_collect(replica);
 	core_free(&replica->core);
 	for (size_t i = 0; i < sizeof fds / sizeof fds[0]; i++)
@@ -132,7 +134,7 @@ options_are_valid(const struct replica_options *options)
 		if (options->reserved[i] != 0)
 			return false;
 	return options->count <= REPLICA_COUNT_MAX && options->restart <= 1
-	    && options->wait_if_lost <= 1 && options->changed_on_close <= 1
+	    && options->wait_if_lost <= REPLICA_OFF && options->changed_on_close <= 1
 	    && (options->directory == nullptr || options->directory[0] != '\0')
 	    && options->lease_ms <= LEASE_MS_MAX
 	    && (options->lease_ms == 0 || options->lease_ms >= LEASE_MS_MIN);
@@ -151,7 +153,8 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
 		.snapshot_resize = snapshot_resize, .snapshot_peek = snapshot_peek,
 		.version = options->version, .durable = options->directory != nullptr,
-		.digests = options->digest != nullptr, .waits_if_lost = options->wait_if_lost != 0,
+		.digests = options->digest != nullptr, .name = replica->name,
+		.waits_if_lost = options->wait_if_lost != REPLICA_OFF,
 		.count = options->count, .note = shell_note,
 	};
 	const bool has_id = getrandom(&settings.id, sizeof settings.id, 0) == sizeof settings.id;
@@ -163,8 +166,6 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	if (options->restart != 0)
 		core_restart(&replica->core);
 	replica->digest = options->digest;
-	replica->changed_on_close = options->changed_on_close != 0
-	    && replica->callbacks.changed != nullptr;
 	replica->directory = settings.durable ? strdup(options->directory) : nullptr;
 	replica->users = 1;
 	replica->making.file = replica->crash_fd = replica->unfinished.replay_fd = -1;
@@ -198,8 +199,9 @@ replica_start(replica_handle_t *handle, const char *name, const replica_callback
 	replica->group.length = (uint32_t) (strlen(REPLICA_GROUP_PREFIX) + strlen(name));
 	memcpy(mempcpy(replica->group.value, REPLICA_GROUP_PREFIX, strlen(REPLICA_GROUP_PREFIX)),
 	    name, strlen(name));
-	error = replica_open(replica, options) ? client_handle_new(&handles, replica, handle)
-	    : CS_ERR_NO_RESOURCES;
+	error = replica_open(replica, options) ? name_claim(replica) : CS_ERR_NO_RESOURCES;
+	if (error == CS_OK)
+		error = client_handle_new(&handles, replica, handle);
 	if (error != CS_OK) {
 		shell_put(replica);
 		return error;
@@ -273,15 +275,16 @@ notice_deliver(struct replica *replica)
 			return;
 }
 
-/* Without changed_on_close the program has stopped acting as the leader.  It may also have freed or
- * locked what changed() uses. */
+/* A program that misses changed() may go on with the work of the leader until its lease ends. */
 static void
 handover_run(struct replica *replica, uint64_t deadline_ns)
 {
 	if (replica->in_jobs && !replica->dispatching)
 		(void) jobs_run(replica, false);
 	core_close(&replica->core, deadline_ns, shell_now_ns(replica));
-	if (!replica->changed_on_close)
+	if (replica->mute)
+		core_notice_cancel(&replica->core);
+	else if (replica->callbacks.changed == nullptr)
 		core_notice_waive(&replica->core);
 	shell_settle(replica);
 	notice_deliver(replica);
@@ -303,7 +306,10 @@ directory_is_in_use(const struct replica *replica)
 static void
 threads_end(struct replica *replica, uint64_t deadline_ns)
 {
-	const uint64_t left_ns = shell_now_ns(replica) + LEAVE_WAIT_NS;
+	const uint64_t now_ns = shell_now_ns(replica);
+	const uint64_t recorded_ns = core_ends_history(&replica->core)
+	    ? least(deadline_ns, now_ns + END_WAIT_NS) : 0;
+	const uint64_t left_ns = most(now_ns + LEAVE_WAIT_NS, recorded_ns);
 
 	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
 	replica->closed = true;
@@ -585,6 +591,8 @@ replica_restart(replica_handle_t handle)
 	shell_settle(replica);
 	if (replica->core.view.active && replica->core.status.state != REPLICA_WAITING)
 		return replica_leave(handle, replica, CS_ERR_EXIST);
+	if (replica->core.awaits_force)
+		return replica_leave(handle, replica, CS_ERR_BAD_OPERATION);
 	core_restart(&replica->core);
 	shell_settle(replica);
 	return replica_leave(handle, replica, CS_OK);

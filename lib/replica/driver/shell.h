@@ -89,10 +89,12 @@ struct replica {
 	pthread_cond_t ended;		/* a thread or a dispatch has ended */
 	replica_handle_t handle;
 	unsigned int users;		/* the handle and the threads */
-	bool closing;			/* the program hears no more of requests and the status */
-	bool changed_on_close;		/* except that it has lost the lead */
+	bool closing;			/* the program hears only that it has lost the lead */
 	bool mute;			/* no callback begins at all */
 	bool closed, thread_runs;
+	bool has_stopped;		/* atomic; follows the core, for names.c */
+	LIST_ENTRY(replica) link;
+	char *instance;			/* of the daemon */
 	enum ending ending;		/* atomic */
 	struct core core;
 	struct steady clock;
@@ -140,6 +142,10 @@ void shell_handle_put(const struct replica *replica);
  * interrupted the library. */
 struct replica *replica_enter(replica_handle_t handle);
 cs_error_t replica_leave(replica_handle_t handle, struct replica *replica, cs_error_t error);
+
+/* names.c, without the lock.  CS_ERR_EXIST: this process runs another replica of that name. */
+cs_error_t name_claim(struct replica *replica);
+void name_release(struct replica *replica);
 
 /* reentry.c: threads of the program use these, so that signal handlers know where they are. */
 void shell_enter(void);
