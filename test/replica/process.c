@@ -469,6 +469,9 @@ program_step(struct process *p)
 		p->making = false;
 		busy = true;
 	}
+	/* A program whose snapshots stop it has not pinned its last one either. */
+	if (p->snapshot_ns != 0 && !p->making)
+		p->core.offer.forks = false;
 	/* Other threads of the program submit requests during a slow changed(). */
 	if (p->in_job && p->job.kind == JOB_CHANGED && p->changed_ns != 0)
 		(void) requests_make(p);

@@ -40,7 +40,7 @@ def options_parse():
     for letter, name in dict(v="version", w="window", p="pause_us", m="mb").items():
         parser.add_argument("-" + letter, dest=name, type=int, default=0)
     parser.add_argument("-l", dest="lease_ms", type=int, default=1000)
-    for letter, name in dict(g="digests", W="wait_if_lost", A="asyncio").items():
+    for letter, name in dict(g="digests", E="begins_empty", A="asyncio").items():
         parser.add_argument("-" + letter, dest=name, action="store_true")
     return parser.parse_args()
 
@@ -73,7 +73,7 @@ class Worker:
         return dict(apply=self.apply, snapshot=self.snapshot, restore=self.restore,
                     changed=self.changed, digest=self.digest if options.digests else None,
                     lease=options.lease_ms / 1000, directory=options.directory,
-                    version=options.version, wait_if_lost=options.wait_if_lost)
+                    version=options.version, wait_if_lost=not options.begins_empty)
 
     def fact_write(self, kind, command, end_ns=0, state=(0, 0)):
         os.write(self.history, struct.pack("<6Q", kind, *command, end_ns, *state))
