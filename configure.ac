@@ -110,6 +110,10 @@ CS_LIBRARY([PROTON], [libqpid-proton >= 0.37], [have_proton=yes], [have_proton=n
   AC_MSG_NOTICE([Qpid Proton was not found: examples/broker will not be built])])
 AM_CONDITIONAL([HAVE_PROTON], [test "x$have_proton" = xyes])
 
+CS_LIBRARY([SQLITE], [sqlite3 >= 3.37], [have_sqlite=yes], [have_sqlite=no
+  AC_MSG_NOTICE([SQLite was not found: examples/ledger will not be built])])
+AM_CONDITIONAL([HAVE_SQLITE], [test "x$have_sqlite" = xyes])
+
 AC_ARG_WITH([systemdsystemunitdir],
   AS_HELP_STRING([--with-systemdsystemunitdir=DIR], [where the unit file goes]),
   [], [with_systemdsystemunitdir='${prefix}/lib/systemd/system'])

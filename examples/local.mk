@@ -16,3 +16,4 @@ EXTRA_DIST += examples/engine/counter.c examples/engine/counter.h examples/engin
 
 include examples/chat/chat.mk
 include examples/broker/broker.mk
+include examples/ledger/ledger.mk
