@@ -5,6 +5,7 @@ EXTRA_DIST += python/LICENSE python/README.md python/pyproject.toml \
 	python/corosync/_rings.py python/corosync/_source.py python/corosync/_worker.py \
 	python/corosync/_gevent.py python/corosync/_program.py python/corosync/_snapshots.py \
 	python/corosync/_leader.py python/tests/leader.py python/tests/test_leader.py \
+	python/tests/bank.py python/tests/test_pinned.py \
 	python/corosync/_future.py python/corosync/_owner.py python/tests/test_waiting.py \
 	python/corosync/_loops.py python/tests/test_unusual.py \
 	python/corosync/_descriptors.py python/tests/test_habits.py python/corosync/_status.py \

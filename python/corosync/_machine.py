@@ -75,7 +75,6 @@ class Machine:
         """The SystemExit or KeyboardInterrupt of a callback, which an event loop passes on."""
         self._failure_is_logged = False
         self._halt: BaseException | None = None     # It has stopped the replica for good.
-        self._snapshots = Snapshots(self)
         self._release_time = 0.0        # Until then the work of a failed leader may go on.
         self.owner = Owner(self.what)
         self.program = program
@@ -95,6 +94,7 @@ class Machine:
         self._stranger: tuple[int, int] = (0, 0)
         self._handle = _native.Handle()
         self.faults = Faults(self._handle, bool(program.fork))
+        self._snapshots = Snapshots(self, self._handle)
         self._callbacks = _native.ReplicaCallbacks(
             _native.ReplicaApply(self._apply), _native.ReplicaSnapshot(self._snapshots.snapshot),
             _native.ReplicaRestore(self._restore), _native.ReplicaDone(self._done),
@@ -126,7 +126,7 @@ class Machine:
     def _initialize(self, name: bytes) -> int:
         try:
             initialize = _native.replica.initialize_2
-            _ = _native.replica_hooks.stop      # the newest function that this package needs
+            _ = _native.replica_quick.digest_async      # the newest one that this package needs
         except OSError as error:
             raise NotSupportedError(
                 self.what, 19, "libcorosync_replica is not installed where the loader looks: name "

@@ -219,6 +219,8 @@ quorum_quick = Library("libquorum.so.5", "quorum_", {}, ctypes.PyDLL)
 replica_quick = Library("libcorosync_replica.so.1", "replica_", {
     "submit": (Handle, c_char_p, c_size_t, c_int, c_void_p),
     "barrier": (Handle, c_int, c_void_p),
+    "snapshot_async": (Handle, ReplicaSnapshot, c_void_p),
+    "digest_async": (Handle, ReplicaDigest, c_void_p),
     "leading_term": (Handle, POINTER(c_uint64)),
     "status_get_2": (Handle, POINTER(ReplicaStatus)),
 }, ctypes.PyDLL)

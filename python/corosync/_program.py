@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable
-from typing import NamedTuple
+from typing import BinaryIO, NamedTuple
 
 from ._faults import callback_check
 from ._status import ReplicaStatus
@@ -14,6 +14,8 @@ from ._worker import ProgramSignals
 
 Data = bytes | bytearray | memoryview
 Directory = str | bytes | os.PathLike[str] | os.PathLike[bytes]
+Snapshot = Callable[[], Data | Callable[[BinaryIO], object]]
+Digest = Callable[[], Data | Callable[[], Data]]
 
 
 def to_bytes(data: Data, what: str = "a command") -> bytes:
@@ -29,7 +31,7 @@ class Program(NamedTuple):
     """The callbacks and the options of the program."""
 
     apply: Callable[[bytes], object]
-    snapshot: Callable[[], Data]
+    snapshot: Snapshot
     restore: Callable[[bytes], object]
     changed: Callable[[ReplicaStatus], object] | None
     replicas: int | None
@@ -38,7 +40,7 @@ class Program(NamedTuple):
     restart: bool
     directory: Directory | None
     version: int
-    digest: Callable[[], Data] | None
+    digest: Digest | None
     wait_if_lost: bool
     signals: ProgramSignals
 

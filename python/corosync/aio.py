@@ -20,7 +20,7 @@ from ._leader import TaskWork
 from ._loops import Standstill, Turns, call_in, settle
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Machine
 from ._owner import Owner, StrandedError
-from ._program import Data, Directory, Program, to_bytes
+from ._program import Data, Digest, Directory, Program, Snapshot, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
 from ._worker import ProgramSignals, Result, stop_deferred, thread_start, with_callbacks
@@ -290,11 +290,11 @@ class Replica(Generic[Result]):
     _work: TaskWork | None = None
 
     def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
-                 snapshot: Callable[[], Data], restore: Callable[[bytes], object],
+                 snapshot: Snapshot, restore: Callable[[bytes], object],
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
-                 digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
+                 digest: Digest | None = None, wait_if_lost: bool = False) -> None:
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
                                 directory, version, digest, wait_if_lost,

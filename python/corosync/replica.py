@@ -18,7 +18,7 @@ from ._descriptors import pipe_open
 from ._future import CommandFuture
 from ._leader import CUT_OFF, ThreadWork
 from ._machine import CALLBACK_TIME, CLOSE_TIME, WATCH_PAUSE, Machine
-from ._program import Data, Directory, Program, to_bytes
+from ._program import Data, Digest, Directory, Program, Snapshot, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
 from ._status import ReplicaClosed, ReplicaStatus
 from ._worker import Latch, ProgramSignals, Result, lock_timeout, thread_start
@@ -35,14 +35,18 @@ class Replica(Generic[Result]):
     After one in `apply` it goes on when an operator has skipped the command.
     `changed(status)` runs there when the state of the replica or the leader changes.
 
+    For a large state, `snapshot()` pins a view that later commands do not change, and returns a
+    function `write(file)`.  Likewise `digest()` may return a function that returns the bytes.  Such
+    a function is called once, in another thread, while the commands continue.
+
     After an exception in `snapshot`, `digest` or `changed` the replica goes on, and its status
     warns of it.  But `sys.exit()` in `changed`, or anything else that is no `Exception`, stops the
     replica, and the next leader waits for the lease.
 
     `replicas` is their number, by default one on each node.  The first start waits for all of
     them.  A leader leads for `lease` seconds without news from a majority.  With `fork`, a child
-    process makes the snapshot, so that commands go on meanwhile.  With `restart`, the replica
-    begins as if `restart()` had been called.
+    process makes the snapshot, which is correct only for a state in private memory.  With
+    `restart`, the replica begins as if `restart()` had been called.
 
     With a `directory` the state is kept on disk.  With `wait_if_lost` the replicas do not begin
     empty when an earlier state is lost, but wait for their directories or for an operator.
@@ -57,11 +61,11 @@ class Replica(Generic[Result]):
     _work: ThreadWork | None = None
 
     def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
-                 snapshot: Callable[[], Data], restore: Callable[[bytes], object],
+                 snapshot: Snapshot, restore: Callable[[bytes], object],
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
-                 digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
+                 digest: Digest | None = None, wait_if_lost: bool = False) -> None:
         self._signals = ProgramSignals()
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
                                               fork, restart, directory, version, digest,

@@ -77,6 +77,7 @@ class Case(unittest.TestCase):
     """A program with one replica.  Its callback `broken` fails whenever `condition` holds."""
 
     kind, failure = "threads", "error"
+    pins = False        # snapshot() and digest() return a function, and that fails.
 
     def setUp(self):
         self.name = self.id().rpartition(".")[2]
@@ -115,8 +116,8 @@ class Case(unittest.TestCase):
                 self.statuses.append(arguments[0])
             if name == self.broken and self.condition(*arguments):
                 return FAILURES[self.failure][0]()
-            return b""
-        return run
+            return None if self.pins and name == "snapshot" else b""
+        return (lambda: run) if self.pins and name in ("snapshot", "digest") else run
 
     async def start(self, **options):
         names = "apply", "snapshot", "restore", "changed", "digest"
@@ -259,6 +260,13 @@ def in_child(scene):
     return run
 
 
+def pinned(scene):
+    async def run(case):
+        case.pins = True
+        await scene(case)
+    return run
+
+
 async def digest_fails(case):
     case.broken = "digest"
     await case.start()
@@ -366,6 +374,9 @@ cells_add("first_child", in_child(first_snapshot_fails), FAILURES)
 cells_add("snapshot", snapshot_fails, SAMPLE)
 cells_add("child", in_child(snapshot_fails), ["exit"])
 cells_add("digest", digest_fails, SAMPLE)
+cells_add("first_pinned", pinned(first_snapshot_fails), FAILURES)
+cells_add("pinned_snapshot", pinned(snapshot_fails), ["error", "exit"])
+cells_add("pinned_digest", pinned(digest_fails), ["error", "exit"])
 cells_add("changed", changed_fails, FAILURES)
 cells_add("done", done_fails, FAILURES, kinds=["threads"])
 cells_add("always", changed_always_fails, ["error"])
@@ -378,8 +389,8 @@ cells_add("loss", loss_is_logged, ["error"])
 class ArgumentsTest(unittest.TestCase):
     """The constructor refuses a library or a callback that could never work."""
 
-    def test_library_without_hooks(self):
-        with mock.patch.object(_native, "replica_hooks", object()):
+    def test_old_library(self):
+        with mock.patch.object(_native, "replica_quick", object()):
             with self.assertRaisesRegex(corosync.NotSupportedError, "older than this package"):
                 corosync.Replica("old", apply=print, snapshot=bytes, restore=print)
 

@@ -29,6 +29,8 @@ tail -n 3 "$dir/out"
 if gevent_find "the classes under gevent"; then
 	"$gevent_python" -m gevent.monkey "$top/python/tests/under_gevent.py" > "$dir/out" 2>&1 ||
 		fail "gevent" "$dir/out"
+	"$gevent_python" -m gevent.monkey --module unittest -k '*_deposits' \
+	    tests.test_pinned >> "$dir/out" 2>&1 || fail "pinned views under gevent" "$dir/out"
 	tail -n 3 "$dir/out"
 fi
 
