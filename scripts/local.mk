@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The checks of the source tree.
 TESTS += scripts/tidy scripts/lint
-EXTRA_DIST += scripts/compiler
+EXTRA_DIST += scripts/compiler scripts/shell/on
 EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h \
 	scripts/lint.awk .clang-tidy scripts/lint.exempt .eslintrc.json .flake8 .shellcheckrc \
 	scripts/sources scripts/unconfigured .gitignore

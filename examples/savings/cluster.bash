@@ -2,8 +2,8 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Three nodes on loopback with a replica of the bank on each, and the shell to try them with.
-# ./quickstart sources this file.  It provides say(), die(), and the directories top, build and
-# scratch.
+# ./quickstart sources this file.  It provides say(), die(), user_settings, and the directories
+# top, build and scratch.
 # The variables are shared with other files, and lists of nodes and options are words.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2086
 nodes="1 2 3"
@@ -131,16 +131,18 @@ cluster_prepare()
 {
 	local i
 	tag=quickstart-$$
-	ulimit -c 0		# a replica is going to crash
 	ports_choose
 	mkdir "$scratch/$tag" || exit 1
 	work=$scratch/$tag
+	export QUICKSTART_CLUSTER=$work
 	: > "$work/pids"
 	"$keygen" -k "$work/authkey" > "$scratch/keygen.log" 2>&1 ||
 		die "no key was made: $(cat "$scratch/keygen.log")"
 	for i in $nodes; do
 		mkdir -p "$work/n$i/run" "$work/n$i/state"
 		config_write "$i"
+		printf 'export COROSYNC_INSTANCE=%q COROSYNC_MAIN_CONFIG_FILE=%q\n' \
+		    "$(instance "$i")" "$work/n$i/corosync.conf" > "$work/n$i/environment"
 		: > "$work/n$i/daemon.log"
 		: > "$work/n$i/savings.log"
 		mark[i]=0
@@ -169,14 +171,8 @@ savings_start()			# NODE
 	pid_note "$1" savings
 }
 
-# on NODE COMMAND...: as a client of that node.
-on()
-{
-	local node=$1
-	shift
-	COROSYNC_INSTANCE=$(instance "$node") \
-	    COROSYNC_MAIN_CONFIG_FILE=$work/n$node/corosync.conf timeout -k 2 20 "$@"
-}
+# on NODE COMMAND...: as a client of that node.  Unlike a user, a script needs a time limit.
+on() { timeout -k 2 20 "$top/scripts/shell/on" "$@"; }
 
 bank() { local node=$1; shift; on "$node" "$savings" "$@"; }
 
@@ -244,30 +240,48 @@ settled_with()			# COUNT NODE...
 
 # --- the shell ------------------------------------------------------------------------------------
 
+# The files of the build name the directories of an installation.
+pkgconfig_write()
+{
+	local file
+	mkdir "$work/pkgconfig" || exit 1
+	for file in "$build"/lib/*.pc "$build"/lib/*/*.pc; do
+		{
+			printf 'libdir=%s\nincludedir=%s\n' "$build/.libs" "$top/include"
+			grep -Ev '^(libdir|includedir)=' "$file"
+		} > "$work/pkgconfig/${file##*/}"
+	done
+}
+
 shell_rc()
 {
 	declare -p top build scratch work tag nodes corosync savings
-	declare -f on bank instance running node_signal pid_note daemon_start savings_start
-	# What programs_find exported: another terminal does not inherit it.
-	declare -p LD_LIBRARY_PATH COROSYNC_ENGINE_DIR
+	declare -f bank instance running node_signal pid_note daemon_start savings_start
+	# Another terminal does not inherit these.
+	declare -p LD_LIBRARY_PATH COROSYNC_ENGINE_DIR QUICKSTART_CLUSTER
+	cat "$work/n1/environment"
 	cat << 'END'
-umask 077
-# For "cc first.c -lcpg" and "python3 first.py".
-export CPATH=$top/include LIBRARY_PATH=$build/.libs PYTHONPATH=$top/python
-export PATH=$build/.libs:$build:$top/tools/fplay:$PATH
+# A script that read this file too would return to node 1.
+export -n BASH_ENV
+# Compilers, pkg-config, CMake and Python find this build before an installed one.
+export CPATH=$top/include${CPATH:+:$CPATH}
+export LIBRARY_PATH=$build/.libs${LIBRARY_PATH:+:$LIBRARY_PATH}
+export PKG_CONFIG_PATH=$work/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}
+export CMAKE_INCLUDE_PATH=$top/include${CMAKE_INCLUDE_PATH:+:$CMAKE_INCLUDE_PATH}
+export CMAKE_LIBRARY_PATH=$build/.libs${CMAKE_LIBRARY_PATH:+:$CMAKE_LIBRARY_PATH}
+export PYTHONPATH=$top/python${PYTHONPATH:+:$PYTHONPATH}
+export PATH=$build/.libs:$build:$top/scripts/shell:$top/tools/fplay:$PATH
 export PATH=$build/examples/chat/.libs:$build/examples/savings/.libs:$PATH
 export PATH=$build/examples/broker/.libs:$PATH
 kill_node() { node_signal "${2:-KILL}" "$1" daemon; }
 start_node() {
 	running "$1" daemon && { echo "node $1 runs"; return 1; }
-	(daemon_start "$1")
+	(umask 077 && daemon_start "$1")
 }
 PS1='quickstart\$ '
 END
 	# shellcheck disable=SC2016 # The new shell expands it.
-	printf 'export COROSYNC_INSTANCE=%s\ninstance() { printf "q%%s-%s" "$1"; }\n' \
-	    "$(instance 1)" "$$"
-	printf 'export COROSYNC_MAIN_CONFIG_FILE=%q\n' "$work/n1/corosync.conf"
+	printf 'instance() { printf "q%%s-%s" "$1"; }\n' "$$"
 }
 
 shell_text()
@@ -304,8 +318,11 @@ shell()
 		savings_start "$i"
 	done
 	wait_for 20 "three replicas in one group" settled_with 3 $nodes
+	pkgconfig_write
 	shell_rc > "$work/rc"
 	shell_text
+	# The user's programs get the user's settings, and not those of this script.
+	eval "$user_settings"
 	if [ -t 0 ]; then
 		bash --noprofile --rcfile "$work/rc" -i
 	else

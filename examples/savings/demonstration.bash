@@ -381,6 +381,7 @@ story_end()
 story()
 {
 	[ ! -t 1 ] || { bold=$'\e[1m'; plain=$'\e[0m'; }
+	ulimit -c 0		# a replica is going to crash
 	story_t0=$EPOCHREALTIME
 	savings_options=--both-partitions
 	story_start
