@@ -39,6 +39,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/ring.svg \
 	docs/service-engine.md \
 	docs/short-failover.md \
+	docs/testing-a-program.md \
 	docs/throughput.svg \
 	docs/timeline.png \
 	docs/troubleshooting.md \

@@ -15,3 +15,7 @@ EXTRA_DIST += python/LICENSE python/README.md python/pyproject.toml \
 	python/corosync/replica.py python/tests/__init__.py python/tests/node.py python/tests/store.py \
 	python/tests/test_aio.py python/tests/test_database.py python/tests/test_frozen.py \
 	python/tests/test_group.py python/tests/test_replica.py python/tests/test_rings.py
+EXTRA_DIST += python/corosync/testing.py python/corosync/_testing_daemon.py \
+	python/corosync/_testing_replay.py python/corosync/_testing_run.py \
+	python/corosync/_testing_sandbox.py python/corosync/_testing_state.py \
+	python/tests/testing/cluster.py python/tests/testing/replay.py

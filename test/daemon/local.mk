@@ -8,6 +8,7 @@ daemon_scripts += test/daemon/test_names.sh test/daemon/test_refusals.sh
 daemon_scripts += test/daemon/test_backups.sh test/daemon/test_replica_ends.sh
 daemon_scripts += test/daemon/test_replica_pins.sh
 daemon_scripts += test/daemon/test_habits.sh test/daemon/test_watchdog_feed.sh
+daemon_scripts += test/daemon/test_python_cluster.sh test/daemon/test_python_replay.sh
 TESTS += $(daemon_scripts)
 EXTRA_DIST += $(daemon_scripts) test/daemon/throw.cc
 
