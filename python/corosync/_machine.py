@@ -29,11 +29,11 @@ from ._program import Program
 from ._snapshots import Snapshots
 from ._status import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
 from ._status import status_from
-from .errors import CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM, CS_ERR_TIMEOUT
+from .errors import CS_ERR_BAD_OPERATION, CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM
 from .errors import CS_ERR_ACCESS, CS_ERR_EXIST, CS_ERR_TRY_AGAIN, CS_OK, AccessError, ExistError
 from .errors import BadHandleError, CorosyncError, InvalidParameterError, NameTooLongError
 from .errors import NotAppliedError, NotSupportedError, OutcomeUnknownError, ReplicaStoppedError
-from .errors import TimedOutError, TooBigError, check
+from .errors import CS_ERR_TIMEOUT, BadOperationError, TimedOutError, TooBigError, check
 from .group import name_from_bytes, name_to_bytes
 
 NAME_BYTES_MAX = 120
@@ -46,6 +46,7 @@ WATCH_PAUSE = 0.1       # between two looks for a skip or for the end
 _APPLIED = 0
 _NOT_APPLIED = 1
 _UNKNOWN = 2
+_OPTION_OFF = 2
 _INT_MAX = (1 << 31) - 1
 _NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
 _ALARM = re.compile("LOST|hangs|rival|copies")
@@ -67,7 +68,7 @@ class Machine:
                                    "none of them is zero")
         self.lock = threading.Lock()
         """It is held while a callback uses the state."""
-        self.closed = False
+        self.closed = self._is_leaving = False
         self.outcome = ReplicaClosed.UNKNOWN
         self.awaits_skip = False
         self.failure: BaseException | None = None       # of apply() or restore()
@@ -119,8 +120,8 @@ class Machine:
             digest = () if program.digest is None else (self._snapshots.digest,)
             return _native.ReplicaOptions(
                 program.replicas or 0, round(program.lease * 1000), bool(program.restart),
-                bool(program.wait_if_lost), directory=directory, version=program.version,
-                digest=_native.ReplicaDigest(*digest))
+                0 if program.wait_if_lost else _OPTION_OFF, directory=directory,
+                version=program.version, digest=_native.ReplicaDigest(*digest))
         raise InvalidParameterError(self.what, CS_ERR_INVALID_PARAM, fault)
 
     def _initialize(self, name: bytes) -> int:
@@ -135,8 +136,10 @@ class Machine:
         except AttributeError as error:
             raise NotSupportedError(self.what, 19, "libcorosync_replica is older than this "
                                     f"package; upgrade it ({error})") from error
-        check(initialize(ctypes.byref(self._handle), name, self._callbacks, self._options, None),
-              self.what)
+        code = initialize(ctypes.byref(self._handle), name, self._callbacks, self._options, None)
+        if code == CS_ERR_EXIST:
+            raise ExistError(self.what, code, "this process runs a replica of that name already")
+        check(code, self.what)
         descriptor = ctypes.c_int()
         check(_native.replica.fd_get(self._handle, ctypes.byref(descriptor)), self.what)
         return descriptor.value
@@ -238,13 +241,16 @@ class Machine:
         if code == CS_ERR_EXIST:
             raise ExistError(self.what, code, "the replicas have a majority, so they need no "
                              "restart")
+        if code == CS_ERR_BAD_OPERATION:
+            raise BadOperationError(self.what, code, "the newest state has differed from that of "
+                                    "a majority; see --force in corosync-replicatool(8)")
         self._check(code)
 
     def step_down(self) -> BaseException | None:
         """Report the loss of the lead, after the last dispatch and before `leave()`.
 
-        The others wait for `leave()` or for the end of the lease.  Unlike with the library's option
-        changed_on_close, the callback runs in its usual thread, and can still read the status.
+        The others wait for `leave()` or for the end of the lease.  Unlike in replica_close(), the
+        callback runs in its usual thread, and can still read the status.
         The result is that of `_status_report()`.
         """
         if not self.notice_is_owed:
@@ -262,7 +268,7 @@ class Machine:
 
     def leave(self, timeout: float) -> None:
         """See replica_close(3).  It may run the callbacks of `program` in this thread."""
-        self.closed = True
+        self.closed = self._is_leaving = True
         outcome = ctypes.c_int()
         timeout -= self._release_prevent(timeout / 2)
         limit = math.ceil(min(max(timeout, 0) * 1000, _INT_MAX))
@@ -450,8 +456,8 @@ class Machine:
             elif status.cause == ReplicaCause.VANISHED:
                 log.error("%s: %s", self.what, status.reason)
         if status.origin != self._origin and status.start == ReplicaStart.LOST:
-            log.warning("%s: an earlier state was lost, and this one began empty; with the option "
-                        "wait_if_lost, replicas wait for their directories instead", self.what)
+            log.warning("%s: an earlier state was lost, and this one began empty, because "
+                        "wait_if_lost is off", self.what)
         if status.reason != self._remark and (
                 not _NO_REMARK.fullmatch(status.reason) if status.state == ReplicaState.READY
                 else status.state == ReplicaState.WAITING and _ALARM.search(status.reason)):
@@ -460,6 +466,8 @@ class Machine:
         self._seen, self._origin = (status.state, status.cause), status.origin
 
     def _changed(self, _context: int, pointer: Any) -> None:
+        if self._is_leaving:        # step_down() reports the loss of the lead.
+            return
         native = pointer.contents
         status = self._status_from(native)
         self._watcher_call()

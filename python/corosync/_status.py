@@ -53,7 +53,7 @@ class ReplicaStart(IntEnum):
     NONE = 0
     """There is no state yet, or its start is not recorded."""
     FIRST = 1
-    """The nodes of the replicas have had no earlier state."""
+    """There was no earlier state, or it was closed cleanly."""
     LOST = 2
     """An earlier state was lost, and this one began empty."""
     OPERATOR = 3

@@ -294,7 +294,7 @@ class Replica(Generic[Result]):
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
-                 digest: Digest | None = None, wait_if_lost: bool = False) -> None:
+                 digest: Digest | None = None, wait_if_lost: bool = True) -> None:
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
                                 directory, version, digest, wait_if_lost,

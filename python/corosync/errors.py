@@ -18,6 +18,7 @@ CS_ERR_INVALID_PARAM = 7
 CS_ERR_ACCESS = 11
 CS_ERR_NOT_EXIST = 12
 CS_ERR_EXIST = 14
+CS_ERR_BAD_OPERATION = 20
 CS_ERR_FAILED_OPERATION = 21
 CS_ERR_NO_SECTIONS = 27
 
@@ -287,7 +288,7 @@ _CLASSES: dict[int, type[CorosyncError]] = {
     17: NameNotFoundError,
     18: NoResourcesError,
     19: NotSupportedError,
-    20: BadOperationError,
+    CS_ERR_BAD_OPERATION: BadOperationError,
     CS_ERR_FAILED_OPERATION: FailedOperationError,
     22: MessageError,
     23: QueueFullError,

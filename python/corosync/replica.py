@@ -48,13 +48,14 @@ class Replica(Generic[Result]):
     process makes the snapshot, which is correct only for a state in private memory.  With
     `restart`, the replica begins as if `restart()` had been called.
 
-    With a `directory` the state is kept on disk.  With `wait_if_lost` the replicas do not begin
-    empty when an earlier state is lost, but wait for their directories or for an operator.
+    With a `directory` the state is kept on disk.  When an earlier state is lost, the replicas wait
+    for their directories or for an operator.  With `wait_if_lost=False` they begin empty instead.
     `version` is that of the program, and the status has the lowest one in the group.  `digest()`
     returns bytes that are equal for equal states, and a replica that differs from the majority
     stops.
 
-    The constructor does not wait, and the replica connects whenever a daemon runs.
+    The constructor does not wait, and the replica connects whenever a daemon runs.  It raises
+    `ExistError` if the process runs a replica of that name already.
     """
 
     _stop: tuple[int, ...] = ()
@@ -65,7 +66,7 @@ class Replica(Generic[Result]):
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
-                 digest: Digest | None = None, wait_if_lost: bool = False) -> None:
+                 digest: Digest | None = None, wait_if_lost: bool = True) -> None:
         self._signals = ProgramSignals()
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
                                               fork, restart, directory, version, digest,

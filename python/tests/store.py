@@ -5,7 +5,7 @@
     store.py NAME VERSION [DIRECTORY [OPTION...]]
 
 Only version 2 knows the command "double", and survives "crash".  SIGTERM closes the replica.  The
-options are "wait_if_lost", "fork" and "no_digest".  While the file STORE_HANGS exists, snapshot()
+options are "cache", "fork" and "no_digest".  While the file STORE_HANGS exists, snapshot()
 hangs.  With STORE_DIVERGES, apply() stores a wrong value.
 """
 
@@ -95,7 +95,7 @@ def main() -> None:
     with Replica(sys.argv[1], apply=apply, snapshot=snapshot, restore=restore, version=version,
                  digest=None if "no_digest" in options else snapshot, fork="fork" in options,
                  directory=sys.argv[3] if sys.argv[3:] else None,
-                 wait_if_lost="wait_if_lost" in options) as replica:
+                 wait_if_lost="cache" not in options) as replica:
         for line in sys.stdin:
             try:
                 print(answer(replica, line))

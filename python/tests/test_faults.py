@@ -347,13 +347,31 @@ async def lead_ends(case, way, *arguments):
 
 
 async def loss_is_logged(case):
-    for _ in range(2):
+    """The directory is not there at the second start."""
+    await case.start(directory=case.directory + "/first")
+    await case.call("submit", b"", PATIENCE)
+    await case.call("close")
+    await case.start(directory=case.directory + "/second")
+    await case.until(lambda: any("LOST" in line for line in case.lines))
+    with case.assertRaises(corosync.NotAppliedError):
+        await case.call("submit", b"", 0.1)
+    await case.call("close")
+    await case.start(directory=case.directory + "/third", wait_if_lost=False)
+    await case.call("submit", b"", PATIENCE)
+    await case.until(lambda: any("wait_if_lost is off" in line for line in case.lines))
+    case.assertEqual(case.replica.status.start, corosync.ReplicaStart.LOST)
+
+
+async def name_is_taken(case):
+    await case.start()
+    first = case.replica
+    with case.assertRaisesRegex(corosync.ExistError, "runs a replica of that name already"):
         await case.start()
-        await case.call("submit", b"", PATIENCE)
-        case.assertEqual(any("wait_if_lost" in line for line in case.lines),
-                         case.replica.status.start == corosync.ReplicaStart.LOST)
-        await case.call("close")
-    case.assertEqual(case.statuses[-1].start, corosync.ReplicaStart.LOST)
+    case.replica = first
+    await case.call("submit", b"", PATIENCE)
+    await case.call("close")
+    await case.start()
+    await case.call("submit", b"", PATIENCE)
 
 
 def cells_add(name, scene, failures, kinds=CLASSES, arguments=()):
@@ -384,6 +402,7 @@ cells_add("resign", lead_ends, ["exit"], arguments=["resign"])
 cells_add("close", lead_ends, ["exit"], arguments=["close"])
 cells_add("quick_close", lead_ends, ["exit"], ["asyncio"], ["close", 1])
 cells_add("loss", loss_is_logged, ["error"])
+cells_add("name", name_is_taken, ["error"])
 
 
 class ArgumentsTest(unittest.TestCase):
