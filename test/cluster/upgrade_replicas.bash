@@ -207,7 +207,11 @@ directories_check()	# WRITER READER
 	workers_end 1 2 3
 	rm -r "$work"/store?
 	stored_restart "$2 $2 $2" -w 0
-	ok_said "the $1 tool sees them begin without their directories" all_ready "$1"
+	if [ "$2" = new ]; then
+		ok_soon "they wait without their directories" workers_are 'waiting.*LOST' 1 2 3
+	else
+		ok_said "the $1 tool sees them begin without their directories" all_ready "$1"
+	fi
 	ok "they lack the state" test "$(progress 1 4)" != "$state"
 	ok_said "the $2 tool restores the backup" replicatool "$2" restore "$work/backup.$1" --force
 	ok_soon "all have its state" states_are "$state"
@@ -223,6 +227,7 @@ case_directories()
 	cluster_new 3
 	nodes_start old new new
 	directories_check old new
+	name_forget test
 	directories_check new old
 	node_stop KILL 1 2 3
 }
@@ -306,6 +311,58 @@ case_origins()
 	note "the histories of replicas"
 	origin_check old new
 	origin_check new old
+}
+
+memory_start()		# VERSION
+{
+	local i
+	for i in 1 2 3; do
+		replica_start "$i" "$1" "$1" -h /dev/null
+	done
+}
+
+daemon_replace()	# I VERSION
+{
+	node_stop TERM "$1"
+	node_start "$1" "$2" "$2"
+}
+
+# Old replicas record no end when they close, and old daemons take none.
+case_ends()
+{
+	local i
+	note "replicas in memory that close"
+	cluster_new 3
+	nodes_start old old old
+	memory_start old
+	need "old replicas work" workers_work 1 2 3
+	need "they close" workers_close 1 2 3
+	daemon_replace 2 new
+	daemon_replace 3 new
+	memory_start new
+	ok_soon "new replicas wait for the marks of the old ones" workers_are 'waiting.*LOST' 1 2 3
+	ok_said "the old tool begins them empty" replicatool old restart --force
+	need "they work" workers_work 1 2 3
+	for i in 1 2 3; do
+		need "replica $i closes" workers_close "$i"
+		replica_start "$i" old old -h /dev/null
+		need "an old one takes its place" workers_work 1 2 3
+	done
+	for i in 1 2 3; do
+		need "old replica $i closes" workers_close "$i"
+		replica_start "$i" new new -h /dev/null
+		need "a rolling deployment does not wait" workers_work 1 2 3
+	done
+	for i in 1 2 3; do
+		need "new replica $i closes for good" workers_close "$i"
+	done
+	memory_start new
+	ok_soon "the mark of the old daemon still counts" workers_are 'waiting.*LOST' 1 2 3
+	daemon_replace 1 new
+	ok_soon "its successor learns of the end" workers_are 'ready.*start 1' 1 2 3
+	workers_end 1 2 3
+	worker_pid=()
+	node_stop KILL 1 2 3
 }
 
 # --- commands that crash or hang ------------------------------------------------------------------
