@@ -328,7 +328,7 @@ crashed_run(char **paths)
 	if (finding->crashed == nullptr)
 		fail("No command has crashed the program of %s, and none is noted as under way. "
 		    "If apply() has failed, start the programs, and give their name.", paths[0]);
-	command_show(finding, finding->core.crash.position, finding->crashed);
+	command_show(finding, finding->crash.position, finding->crashed);
 }
 
 /* A replica may have crashed on a command before it has stored it, or not have got so far. */
