@@ -43,9 +43,9 @@ static const struct command {
 	    skip_run, record_run },
 	{ "forget", "NAME", "Remove this node's record that the replicas have had a state.", 1, 1,
 	    "", forget_run, nullptr },
-	{ "inspect", "DIRECTORY", "Check the directory of a replica, and show what it has.", 1, 1,
-	    "", nullptr, inspect_run },
-	{ "salvage", "DIRECTORY NEW", "Save what is sound in a damaged directory as a new one.", 2,
+	{ "inspect", "DIRECTORY|FILE", "Check the files of a replica, and show what they have.", 1,
+	    1, "", nullptr, inspect_run },
+	{ "salvage", "DIRECTORY|FILE NEW", "Save what is sound as a new directory.", 2,
 	    2, "", nullptr, salvage_run },
 	{}
 };
