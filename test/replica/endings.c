@@ -126,6 +126,8 @@ handover_fails(struct process *last)
 	struct process *next = &processes[(last->node + 1) % run.count];
 
 	others_close(last);
+	/* By then it has dropped its last snapshot. */
+	steps_pass(2 * START_STEPS);
 	last->slow_ns = NEVER;
 	next->back_ns = 0;
 	steps_pass(START_STEPS / 4);

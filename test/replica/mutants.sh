@@ -167,8 +167,10 @@ mutant - "an outvoted replica gives its snapshot" \
     "only an outvoted replica could give a snapshot" offer '!check_allows_copy(core)' 'false'
 mutant - "a refused request keeps an old snapshot" \
     "a backup of a donor that refuses its snapshot" offer 'if (want_is_served(core, want))' ''
-mutant - "an outvoted replica blocks a restart" "a restart from an outvoted replica" check \
-    ' || core->view.electorate.founding' ''
+mutant - "an outvoted replica blocks a forced restart" "an outvoted survivor" check \
+    'core->gives_outvoted' 'false'
+mutant - "a restart takes an outvoted state" "an outvoted survivor" election \
+    'verdict->is_outvoted && is_guarded' 'false'
 
 driver=mistakes
 mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
@@ -214,6 +216,15 @@ mutant 1 "an ancestor stops the serving replica" "ancestor" election \
     'rivals_are_ancestors(round, hello)' 'false'
 mutant 3 "each older history is an ancestor" "ancestor" rivals \
     '.proven >= hello->says.length' '.proven > 0'
+REPLICA_MISTAKE=long-absence
+mutant 1 "a state beyond the lineage counts as an ancestor" "discard" view \
+    'return proven >= own->annex.commit;' 'return true;'
+REPLICA_MISTAKE=many-restores
+mutant 1 "a restore keeps no copy" "discard" view \
+    'if (verdict->replaces)
+		return false;' ''
+mutant 1 "a replica goes on without a name for its copy" "discard" kept \
+    'return -EMLINK;' 'return 1;'
 REPLICA_MISTAKE=deployment
 mutant 2 "the majority is counted among processes" "nodes" election \
     'if (round_counts_by_nodes(round, verdict, last)' 'if (false'
@@ -243,6 +254,19 @@ mutant 24 "the end of one replica makes a restart necessary" "progress" election
     'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state))' \
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
+export REPLICA_ENDING=yes
+mutant 1 "an end covers each history" "ending" node_history \
+    'records_match(record, core->ended)' 'core->ended != 0'
+mutant 1 "each replica that closes alone ends the history" "ending" node_history \
+    ' && is_only_voter' ''
+mutant 1 "a history ends although a new replica waits for it" "ending" node_history \
+    'core->close.is_last && ' ''
+mutant 1 "an end that arrives late has no effect" "ending" node_history \
+    'core->witness = false;' 'return;'
+unset REPLICA_ENDING
+mutant 1 "replica_finalize() releases the lease" "one leader" lease \
+    'assert(core->close.state != CLOSE_NONE && core->lease.until_ns == 0);' \
+    'core->lease.given_ns = 0;'
 lost="one order|once|sender's order|nodes"
 mutant 2 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'

@@ -666,11 +666,13 @@ end_follow(struct process *p)
 	}
 }
 
-/* The daemon takes a few steps for its disk.  A replica that stops has sent its request before. */
+/* The daemon takes a few steps for its disk.  A replica that stops has sent its request before.
+ * The last release asks before its first state is stored, and a power failure just then makes the
+ * next start wait.  The parentheses choose the present rule for it too. */
 static void
 history_record(struct process *p)
 {
-	const bool is_due = p->joined && core_mark_is_due(&p->core);
+	const bool is_due = p->joined && (core_mark_is_due)(&p->core);
 
 	if (!is_due || (run.now_ns / run.step_ns % 4 != 0 && !p->core.stopped))
 		return;

@@ -79,6 +79,10 @@ arguments_check(void)
 	CHECK(start("a", (struct replica_options) { .reserved[4] = 1 }) == CS_ERR_INVALID_PARAM);
 	CHECK(replica_initialize(&handle, "a", &(replica_callbacks_t) { .apply = apply }, nullptr,
 	    nullptr) == CS_ERR_INVALID_PARAM);
+	CHECK(start("a", (struct replica_options) { .wait_if_lost = 3 }) == CS_ERR_INVALID_PARAM);
+	CHECK(start(name + 1, (struct replica_options) { .wait_if_lost = REPLICA_OFF }) == CS_OK);
+	CHECK(start(name + 1, (struct replica_options) {}) == CS_ERR_EXIST);
+	CHECK(replica_finalize(handle) == CS_OK);
 	CHECK(start(name + 1, (struct replica_options) {}) == CS_OK);
 	CHECK(replica_submit(handle, bytes, sizeof bytes, 0, nullptr) == CS_ERR_TOO_BIG);
 	CHECK(replica_submit(handle, nullptr, 1, 0, nullptr) == CS_ERR_INVALID_PARAM);

@@ -4,7 +4,7 @@
  * test_store [SEEDS]: fuzzes the directory of a single replica that counts its commands.  Power
  * failures and one wrong bit must lose nothing, other damage must be noticed, and wrong records
  * with right checksums must not hurt the reader.  A disk that is too full for a compaction stops
- * nothing.
+ * nothing.  A state that a backup replaces, and each damaged file, stays.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -18,6 +18,7 @@ static struct store store;
 static struct core core;
 static uint64_t seed, now_ns, count, acknowledged, full_count;
 static size_t ballast_bytes;
+static bool restores;
 
 static void
 require(bool holds, const char *text)
@@ -93,6 +94,18 @@ jobs_run(void)
 	}
 }
 
+/* The backup has a higher count than any state before it. */
+static void
+backup_restore(void)
+{
+	const uint64_t saved = acknowledged + 1000;
+	void *data = bytes_alloc(sizeof saved);
+
+	require(data != nullptr, "Memory.");
+	memcpy(data, &saved, sizeof saved);
+	require(core_replace(&core, data, sizeof saved) == CS_OK, "A backup is refused.");
+}
+
 static void
 replica_run(void)
 {
@@ -104,6 +117,8 @@ replica_run(void)
 	core_connected(&core, 1, 1, true);
 	core_cluster(&core, true);
 	core_members(&core, 1, now_ns);
+	if (restores)
+		backup_restore();
 	for (int step = 0; step < 80 && store.error == 0; step++) {
 		const bool writes = store_take(&store, &core, now_ns += 10 * MS_NS);
 
@@ -226,6 +241,70 @@ full_disk_try(void)
 	replica_end();
 }
 
+/* Returns the history of a sound file, or 0. */
+static uint64_t
+file_origin(const char *file, uint64_t *ret_end)
+{
+	char name[REPLICA_NAME_MAX + 1];
+	uint64_t origin = 0;
+	bool damaged;
+
+	core_prepare();
+	if (store_salvage(&store, &disk.files, file, name, &core, &damaged) == 0 && !damaged)
+		origin = core.origin;
+	*ret_end = core.log.end;
+	replica_end();
+	return origin;
+}
+
+/* The power fails at each call of a restore, until one gets through. */
+static void
+restore_try(void)
+{
+	uint64_t end, kept_end;
+	const uint64_t origin = file_origin(STORE_FILE, &end);
+
+	restores = true;
+	for (long calls = 1; file_origin(STORE_FILE, &kept_end) == origin; calls++) {
+		require(calls < 200 && kept_end >= end, "A restore loses the state, or hangs.");
+		disk.calls_left = calls;
+		if (replica_begin(1))
+			replica_run();
+		replica_end();
+		simdisk_crash(&disk);
+	}
+	restores = false;
+	require(file_origin(STORE_FILE, &kept_end) != 0, "A restore damages the directory.");
+	require(file_origin(kept_name(1), &kept_end) == origin && kept_end >= end,
+	    "The replaced state is not kept.");
+	require(kept_find(&disk.files) == 1, "An interrupted restore leaves a second copy.");
+}
+
+/* Each start finds a file that is no journal.  Its size tells it from the others. */
+static void
+damages_try(void)
+{
+	static const uint8_t garbage[STORE_KEPT_MAX + 2];
+	uint64_t size;
+
+	simdisk_init(&disk, 1);
+	for (unsigned int i = 1; i <= sizeof garbage; i++) {
+		simdisk_unlink(&disk, STORE_FILE);
+		require(disk.files.write(&disk, STORE_FILE, 0, garbage, i) == 0, "A write fails.");
+		require(replica_begin(1) == (i < sizeof garbage), "The limit of copies is wrong.");
+		replica_end();
+	}
+	require(store.error == -EMLINK, "The lack of a name is not reported.");
+	for (unsigned int i = 1; i <= sizeof garbage; i++) {
+		const char *file = i <= STORE_KEPT_MAX ? kept_name(i)
+		    : i < sizeof garbage ? STORE_DAMAGED_FILE : STORE_FILE;
+
+		require(disk.files.size(&disk, file, &size) == 0 && size == i,
+		    "A damaged file is lost.");
+	}
+	simdisk_free(&disk);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -239,6 +318,8 @@ main(int argc, char **argv)
 		flip_try();
 		if (seed % 4 == 0)
 			full_disk_try();
+		if (seed % 8 == 1)
+			restore_try();
 		require(replica_begin(2) && core.origin != 0 && core.settings.id == now_ns,
 		    "A copy does not keep its state under a new id.");
 		replica_end();
@@ -257,6 +338,7 @@ main(int argc, char **argv)
 		}
 		simdisk_free(&disk);
 	}
+	damages_try();
 	require(full_count >= seeds / 8, "A full disk is not reported.");
 	printf("ok 1 - %lu seeds\n1..1\n", (unsigned long) seeds);
 	return 0;
