@@ -28,7 +28,7 @@ struct reading {
 	unsigned int node_count;	/* sections nodelist.node so far */
 	unsigned int nodelist_line;	/* where the open section nodelist begins */
 	unsigned int member_count;	/* in the open section totem.interface */
-	size_t uid_first, gid_first;	/* of the open section uidgid{} */
+	size_t uid_first, gid_first, replica_first;	/* of the open section uidgid{} */
 	unsigned int key_line[CONFIG_KEYS_MAX];	/* where each key was, 0: not in the open section */
 	char unknown[CONFIG_PATH_MAX];	/* unknown section that was reported; "": none */
 };
@@ -138,10 +138,11 @@ uidgid_begin(struct reading *in)
 {
 	in->uid_first = in->config->users.count;
 	in->gid_first = in->config->groups.count;
+	in->replica_first = in->config->replicas.count;
 	in->config->rights_choice = 0;
 }
 
-/* The rights may stand before or behind the names that they are for. */
+/* Rights and replicas may stand before or behind the users and groups that they are for. */
 static void
 rights_apply(const struct reading *in)
 {
@@ -152,6 +153,12 @@ rights_apply(const struct reading *in)
 		config->users.rights[i] = rights;
 	for (size_t i = in->gid_first; i < config->groups.count; i++)
 		config->groups.rights[i] = rights;
+	for (size_t i = in->replica_first; i < config->replicas.count; i++) {
+		struct config_replica *replica = &config->replicas.entry[i];
+
+		replica->users = (struct config_range) { in->uid_first, config->users.count };
+		replica->groups = (struct config_range) { in->gid_first, config->groups.count };
+	}
 }
 
 /* A new section of a kind that may come several times: its keys are not there yet. */
@@ -266,9 +273,10 @@ key_line_note(struct reading *in, const struct config_key *key, const struct con
 {
 	unsigned int *line = &in->key_line[key - config_keys];
 
-	/* uid and gid are lists. */
+	/* uid, gid and replicas are lists. */
 	if (*line != 0 && key->effect != CONFIG_IGNORED
-	    && key->type != CONFIG_USER && key->type != CONFIG_GROUP)
+	    && key->type != CONFIG_USER && key->type != CONFIG_GROUP
+	    && key->type != CONFIG_REPLICAS)
 		config_report(in->reports, CONFIG_WARNING, in->file, event->line,
 		    "%s.%s is given at line %u already; this one is used", event->section,
 		    event->key, *line);

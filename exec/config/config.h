@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "exec/base/replica_names.h"
 #include "exec/totem/totem.h"
 
 #define CONFIG_UNSET		UINT64_MAX	/* a number that the file does not give */
@@ -20,6 +21,7 @@
 #define CONFIG_LINKS_MAX	TOTEM_LINKS_MAX
 #define CONFIG_SUBSYS_MAX	32u
 #define CONFIG_IDS_MAX		4096u
+#define CONFIG_REPLICAS_MAX	1024u
 #define CONFIG_SECTIONS_MAX	32u		/* totem.interface; several may be for one link */
 #define CONFIG_KEYS_MAX		256u		/* rows of the table, at most */
 #define CONFIG_REPORTS_MAX	256u
@@ -58,13 +60,29 @@ struct config_sealing {
 
 /* What the programs of a user or group may do.  These are also the values of the keys uidgid.*. */
 enum config_rights {
-	CONFIG_MAY_CONNECT = 1,		/* use all services and read all keys */
-	CONFIG_MAY_CHANGE = 2,		/* also change keys, stop nodes, load engines */
+	CONFIG_MAY_CONNECT = 1,		/* use the services and read all keys */
+	CONFIG_MAY_CHANGE = 2,		/* also change keys, stop nodes, use any replica */
 };
 
 struct config_ids {
 	uint32_t id[CONFIG_IDS_MAX];
 	uint8_t rights[CONFIG_IDS_MAX];		/* enum config_rights */
+	size_t count;
+};
+
+/* The entries of a struct config_ids that one section uidgid{} has added. */
+struct config_range {
+	size_t first, end;
+};
+
+/* A replica that the users and groups of its section may run. */
+struct config_replica {
+	struct replica_name name;
+	struct config_range users, groups;
+};
+
+struct config_replicas {
+	struct config_replica entry[CONFIG_REPLICAS_MAX];
 	size_t count;
 };
 
@@ -162,6 +180,7 @@ struct config {
 	struct config_link sections[CONFIG_SECTIONS_MAX];	/* totem.interface, in file order */
 	size_t section_count;
 	struct config_ids users, groups;
+	struct config_replicas replicas;
 	uint64_t rights_choice;		/* of the section uidgid{} that was read last */
 	unsigned int quorum_line;		/* where section quorum begins; 0: there is none */
 	char quorum_provider[CONFIG_TEXT_MAX];	/* config_finish() sets that in effect; "": none */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include <corosync/util/hash.h>
 #include "exec/config/keys.h"
 #include "exec/config/parse.h"
 #include "exec/config/schema.h"
@@ -274,26 +275,79 @@ on_event(void *host, const struct config_event *event)
 	return key_tell(walk, name, width_of(section, plain.key), &plain, known);
 }
 
+/* --- users and groups --- */
+
+/* The sections of one user or group add up, in whatever order their files are read.  The later item
+ * of a key counts. */
+static int
+ids_tell(const struct walk *walk, const char *kind, const struct config_ids *ids)
+{
+	char key[CONFIG_NAME_MAX];
+	int r = 0;
+
+	for (unsigned int rights = CONFIG_MAY_CONNECT; rights <= CONFIG_MAY_CHANGE; rights++)
+		for (size_t i = 0; r == 0 && i < ids->count; i++) {
+			if (ids->rights[i] != rights)
+				continue;
+			(void) snprintf(key, sizeof key, "uidgid.config.%s.%u", kind, ids->id[i]);
+			r = number_tell(walk, key, CONFIG_U8, rights);
+		}
+	return r;
+}
+
+void
+config_replica_key(const char *kind, uint32_t id, const void *name, size_t len,
+    char key[CONFIG_NAME_MAX])
+{
+	(void) snprintf(key, CONFIG_NAME_MAX, "uidgid.config.replicas.%s.%" PRIu32 ".%016" PRIx64,
+	    kind, id, hash_bytes(name, len));
+}
+
+static int
+replica_tell(const struct walk *walk, const struct replica_name *name, const char *kind,
+    const struct config_ids *ids, struct config_range range)
+{
+	char key[CONFIG_NAME_MAX], text[REPLICA_TEXT_BYTES];
+	const struct config_item item = { .key = key, .width = CONFIG_STRING,
+	    .text = replica_name_text(name->bytes, name->len, text) };
+	int r = 0;
+
+	for (size_t i = range.first; r == 0 && i < range.end; i++) {
+		config_replica_key(kind, ids->id[i], name->bytes, name->len, key);
+		r = walk->on_item(walk->host, &item);
+	}
+	return r;
+}
+
+static int
+uidgid_tell(const struct walk *walk)
+{
+	const struct config *config = walk->config;
+	int r = ids_tell(walk, "uid", &config->users);
+
+	if (r == 0)
+		r = ids_tell(walk, "gid", &config->groups);
+	for (size_t i = 0; r == 0 && i < config->replicas.count; i++) {
+		const struct config_replica *one = &config->replicas.entry[i];
+
+		r = replica_tell(walk, &one->name, "uid", &config->users, one->users);
+		if (r == 0)
+			r = replica_tell(walk, &one->name, "gid", &config->groups, one->groups);
+	}
+	return r;
+}
+
 int
 config_items(const struct config *config, const char *text, size_t len, config_item_fn on_item,
     void *host)
 {
 	struct walk walk = { .config = config, .on_item = on_item, .host = host };
 	struct config_syntax_error error;
-	char key[CONFIG_NAME_MAX];
 	int r = config_parse(text, len, on_event, &walk, &error);
 
 	if (r == 0)
 		r = node_id_tell(&walk);
 	if (r == 0)
 		r = default_provider_tell(&walk);
-	for (size_t i = 0; r == 0 && i < config->users.count; i++) {
-		(void) snprintf(key, sizeof key, "uidgid.config.uid.%u", config->users.id[i]);
-		r = number_tell(&walk, key, CONFIG_U8, config->users.rights[i]);
-	}
-	for (size_t i = 0; r == 0 && i < config->groups.count; i++) {
-		(void) snprintf(key, sizeof key, "uidgid.config.gid.%u", config->groups.id[i]);
-		r = number_tell(&walk, key, CONFIG_U8, config->groups.rights[i]);
-	}
-	return r;
+	return r == 0 ? uidgid_tell(&walk) : r;
 }

@@ -32,4 +32,8 @@ int config_items(const struct config *config, const char *text, size_t len, conf
 struct vq_keys;
 [[nodiscard]] bool config_vote_keys(const struct config *config, const char *text, size_t len,
     struct vq_keys *ret_keys);
+/* The key that lets a "uid" or "gid" run a replica.  A key cannot hold each name, so it ends with a
+ * hash, and the name is its value. */
+void config_replica_key(const char *kind, uint32_t id, const void *name, size_t len,
+    char key[CONFIG_NAME_MAX]);
 #endif

@@ -266,6 +266,7 @@ const struct config_key config_keys[] = {
 
 	KEY("uidgid", "uid", USER, UNSTORED, RELOAD),
 	KEY("uidgid", "gid", GROUP, UNSTORED, RELOAD),
+	KEY("uidgid", "replicas", REPLICAS, UNSTORED, RELOAD),
 	CHOICE("uidgid", "rights", ROOT(rights_choice), 0, "connect change", RELOAD),
 };
 const size_t config_key_count = sizeof config_keys / sizeof config_keys[0];

@@ -29,6 +29,7 @@ enum config_type {
 	CONFIG_NETWORK,		/* address of an interface, a network or a group */
 	CONFIG_USER,		/* name or number */
 	CONFIG_GROUP,
+	CONFIG_REPLICAS,	/* a list of names */
 };
 
 /* The type of a key in the store, which clients of the 3.x generation expect.  It is also the range

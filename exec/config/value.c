@@ -367,6 +367,21 @@ account_add(const struct target *t, struct config *config)
 		    : "a group's name or number, 4096 of them");
 }
 
+static void
+replicas_add(const struct target *t, struct config_replicas *replicas)
+{
+	struct replica_name name;
+
+	for (const char *list = t->value; replica_name_next(&list, &name);) {
+		if (name.len == 0 || replicas->count == CONFIG_REPLICAS_MAX) {
+			refuse(t, "names of up to 120 bytes, 1024 of them, with \\x2A for * and "
+			    "\\x5C for \\");
+			return;
+		}
+		replicas->entry[replicas->count++] = (struct config_replica) { .name = name };
+	}
+}
+
 /* An empty value of these asks for nothing: templates write such lines for unset variables. */
 static bool
 has_default(enum config_type type)
@@ -418,6 +433,9 @@ used_set(const struct target *t, struct config *config, void *base)
 	case CONFIG_USER:
 	case CONFIG_GROUP:
 		account_add(t, config);
+		return;
+	case CONFIG_REPLICAS:
+		replicas_add(t, &config->replicas);
 		return;
 	}
 }

@@ -230,6 +230,7 @@ reload_use(struct reload *reload)
 		r = keys_take(reload, next->keys);
 	reload->daemon->config.users = next->config.users;
 	reload->daemon->config.groups = next->config.groups;
+	reload->daemon->config.replicas = next->config.replicas;
 	reload_settings_take(reload, &next->config);
 	/* This node may have another address now. */
 	if (r == 0)

@@ -97,6 +97,20 @@ ids_print(FILE *to, const char *key, const struct config_ids *ids)
 }
 
 static void
+replica_print(FILE *to, const struct config *config, const struct config_replica *replica)
+{
+	char text[REPLICA_TEXT_BYTES];
+
+	(void) fprintf(to, "uidgid {\n\treplicas: %s\n",
+	    replica_name_text(replica->name.bytes, replica->name.len, text));
+	for (size_t i = replica->users.first; i < replica->users.end; i++)
+		(void) fprintf(to, "\tuid: %" PRIu32 "\n", config->users.id[i]);
+	for (size_t i = replica->groups.first; i < replica->groups.end; i++)
+		(void) fprintf(to, "\tgid: %" PRIu32 "\n", config->groups.id[i]);
+	(void) fputs("}\n", to);
+}
+
+static void
 content_print(FILE *to, const struct daemon *d, enum reload_copy kind, const char *text, size_t len)
 {
 	const struct plan_view view = start_view(d->start);
@@ -114,6 +128,8 @@ content_print(FILE *to, const struct daemon *d, enum reload_copy kind, const cha
 	(void) fputc('\n', to);
 	ids_print(to, "uid", &d->config.users);
 	ids_print(to, "gid", &d->config.groups);
+	for (size_t i = 0; i < d->config.replicas.count; i++)
+		replica_print(to, &d->config, &d->config.replicas.entry[i]);
 }
 
 void

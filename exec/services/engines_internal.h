@@ -200,6 +200,8 @@ void engines_spare_tell(struct engines *set);	/* to totem */
 /* host_rights.c */
 bool engines_may_connect(const struct engines *set, uid_t uid, gid_t gid);
 bool host_conn_may_change(const struct cs_host *host, const struct cs_conn *conn);
+bool host_conn_may_run(const struct cs_host *host, const struct cs_conn *conn, const void *name,
+    size_t len);
 
 /* engines_keys.c: "runtime.services.*" and "internal_configuration.service.*". */
 int engine_keys_provide(struct engines *set);	/* before the others; 0 or -errno */

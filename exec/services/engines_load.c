@@ -41,7 +41,7 @@ is_zero(const uint8_t *byte, size_t count)
 static bool
 has_size(const struct cs_engine *descriptor)
 {
-	return descriptor->abi >= CS_ENGINE_ABI_2 && descriptor->abi <= CS_ENGINE_ABI_6;
+	return descriptor->abi >= CS_ENGINE_ABI_2 && descriptor->abi <= CS_ENGINE_ABI_7;
 }
 
 /* Copy what the module has of its descriptor, by its edition; the rest is zero.  False: it was

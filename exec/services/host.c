@@ -234,6 +234,7 @@ const struct cs_host_ops host_ops = {
 	.promised_ns = host_promised_ns,
 	.flowed_ns = host_flowed_ns,
 	.outdated_override = host_outdated_override,
+	.conn_may_run = host_conn_may_run,
 	.has_ended = host_has_ended,
 	.peer_is_done = host_peer_is_done,
 	.node_link = host_node_link,

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Decides which users may use the engines and change the cluster.  The keys "uidgid.config.*" come
- * from the configuration file; root sets "uidgid.uid.*" and "uidgid.gid.*" while the daemon runs,
- * as pacemakerd does for the processes that it starts.
+ * Decides which users may use the engines, run replicas and change the cluster.  The keys
+ * "uidgid.config.*" come from the configuration file.  Root sets the other keys "uidgid.*" while
+ * the daemon runs, as pacemakerd does for the processes that it starts.
  */
 #include <stdio.h>
 #include <unistd.h>
 
 #include "exec/config/config.h"
+#include "exec/config/keys.h"
 #include "exec/services/engines_internal.h"
 
 /* Returns 0 when there is no such key. */
@@ -48,4 +49,44 @@ host_conn_may_change(const struct cs_host *host, const struct cs_conn *conn)
 
 	return uid == 0 || uid == geteuid()
 	    || is_given(host->set->config.store, uid, ipc_conn_gid(client), CONFIG_MAY_CHANGE);
+}
+
+static bool
+key_lists(struct kv *store, const char *key, const void *name, size_t len)
+{
+	struct replica_name listed;
+	struct cs_value value;
+
+	if (kv_get(store, key, &value) < 0 || value.type != CS_VALUE_STRING)
+		return false;
+	for (const char *list = value.data; replica_name_next(&list, &listed);)
+		if (listed.len == len && memcmp(listed.bytes, name, len) == 0)
+			return true;
+	return false;
+}
+
+static bool
+replica_is_given(struct kv *store, const char *kind, uint32_t id, const void *name, size_t len)
+{
+	char key[CONFIG_NAME_MAX];
+
+	config_replica_key(kind, id, name, len, key);
+	if (key_lists(store, key, name, len))
+		return true;
+	(void) snprintf(key, sizeof key, "uidgid.replicas.%s.%u", kind, id);
+	return key_lists(store, key, name, len);
+}
+
+/* A user who may change keys could give itself any name. */
+bool
+host_conn_may_run(const struct cs_host *host, const struct cs_conn *conn, const void *name,
+    size_t len)
+{
+	const struct ipc_conn *client = (const struct ipc_conn *) conn;
+	struct kv *store = host->set->config.store;
+
+	if (host_conn_may_change(host, conn))
+		return true;
+	return len > 0 && (replica_is_given(store, "uid", ipc_conn_uid(client), name, len)
+	    || replica_is_given(store, "gid", ipc_conn_gid(client), name, len));
 }

@@ -59,7 +59,7 @@ typedef enum {
 /* Why a replica is not ready.  Later versions may add values. */
 typedef enum {
 	REPLICA_CAUSE_NONE = 0,		/* it is ready, or only `reason` tells why not */
-	REPLICA_CAUSE_ACCESS = 1,	/* this user may not connect to the daemon */
+	REPLICA_CAUSE_ACCESS = 1,	/* this user may not connect, or run this replica */
 	REPLICA_CAUSE_COMMAND = 2,	/* apply() has failed; an operator can skip the command */
 	REPLICA_CAUSE_DIFFERS = 3,	/* its digest is not that of the majority */
 	REPLICA_CAUSE_DISK = 4,		/* its directory cannot be used */

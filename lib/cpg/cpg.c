@@ -13,7 +13,8 @@
 /* When so many percent of the ring to the daemon are in use, senders should wait. */
 #define FLOW_CONTROL_FILL	50u
 
-#define MODEL_FLAGS	(CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF | CPG_MODEL_V1_ALLOW_BYPASS)
+#define MODEL_FLAGS	(CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF | CPG_MODEL_V1_ALLOW_BYPASS \
+	| CPG_MODEL_V1_OBSERVE)
 
 #define JOIN_TRIES		500u	/* for a membership that an instance of libsam inherits */
 #define JOIN_PAUSE_NS		10000000
@@ -131,6 +132,8 @@ say_open(struct cpg *cpg)
 	}
 	if ((cpg->model.flags & CPG_MODEL_V1_ALLOW_BYPASS) != 0)
 		open.flags |= CPG_WIRE_ALLOW_BYPASS;
+	if ((cpg->model.flags & CPG_MODEL_V1_OBSERVE) != 0)
+		open.flags |= CPG_WIRE_OBSERVE;
 	error = cpg_call(cpg, CPG_CALL_OPEN, &open, sizeof open, &opened, sizeof opened);
 	if (error != CS_OK)
 		return error;

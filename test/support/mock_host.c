@@ -175,6 +175,12 @@ nothing_kept(struct cs_host *host, const char *name, void *data, size_t size)
 static void record(const struct cs_host *host, const char *text, uint64_t a, uint64_t b) { }
 static void outdated_override(struct cs_host *host) { }
 
+static bool
+may_run(const struct cs_host *host, const struct cs_conn *conn, const void *, size_t)
+{
+	return may_change(host, conn);
+}
+
 static const struct cs_host_ops ops = {
 	.kept_before = nothing_kept, .record = record,
 	.node_id = node_id, .now_ns = now, .flowed_ns = now, .timer = timer, .is_active = is_active,
@@ -187,7 +193,7 @@ static const struct cs_host_ops ops = {
 	.conn_uid = conn_uid, .conn_is_closing = conn_is_closing, .conn_may_change = may_change,
 	.disconnect = disconnect, .reply = reply, .event = event, .store = store,
 	.spare_set = spare_set, .blocks = blocks, .has_carrier = has_carrier,
-	.outdated_override = outdated_override,
+	.outdated_override = outdated_override, .conn_may_run = may_run,
 };
 
 void

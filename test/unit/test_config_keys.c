@@ -140,8 +140,8 @@ START_TEST(users_and_secrets)
 	expect("totem {\n key: secret\n}\nuidgid {\n uid: 33\n gid: 12\n}\n"
 	    "uidgid {\n rights: change\n uid: 34\n}\nuidgid {\n gid: 13\n rights: change\n}\n"
 	    "uidgid {\n uid: 35\n}\n",
-	    "uidgid.config.uid.33 (u8) = 1\nuidgid.config.uid.34 (u8) = 2\n"
-	    "uidgid.config.uid.35 (u8) = 1\nuidgid.config.gid.12 (u8) = 1\n"
+	    "uidgid.config.uid.33 (u8) = 1\nuidgid.config.uid.35 (u8) = 1\n"
+	    "uidgid.config.uid.34 (u8) = 2\nuidgid.config.gid.12 (u8) = 1\n"
 	    "uidgid.config.gid.13 (u8) = 2\n");
 }
 END_TEST

@@ -344,7 +344,6 @@ restore_run(struct group *group, const char *path)
 		fail("%s %s.", is_stream(path) ? "Standard input" : path, fault);
 	/* The others keep their state until this program has read the backup. */
 	taker = *group_oldest(group, group_require(group));
-	right_require(group);
 	refusal_obey(restore_refusal(group, &backup, options.force));
 	saved = last_copy_save(group, &taker);
 	order_log(group, "a restore%s, which drops the state at position %" PRIu64

@@ -8,6 +8,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include <corosync/ipc/cpg_wire.h>
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 #include "tools/replicatool/replicatool.h"
@@ -91,6 +92,9 @@ on_message(cpg_handle_t handle, const struct cpg_name *, uint32_t nodeid, uint32
 		    .ticket = head.ticket, .error = CS_ERR_NOT_EXIST }, nullptr, 0);
 	if (head.ticket != channel.question.ticket)
 		return;
+	/* Each observer sees the ticket, and must not prolong the wait by repeating it. */
+	if (head.type == OPERATOR_STATUS && channel.delivered)
+		return;
 	channel.delivered = true;
 	if (head.type == OPERATOR_STATUS) {
 		memcpy(channel.awaited, channel.member, sizeof channel.awaited);
@@ -160,7 +164,7 @@ channel_open(struct group *group)
 {
 	cpg_model_v1_data_t model = {
 		.model = CPG_MODEL_V1, .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_members,
-		.flags = CPG_MODEL_V1_ALLOW_BYPASS,
+		.flags = CPG_MODEL_V1_ALLOW_BYPASS | (options.observes ? CPG_MODEL_V1_OBSERVE : 0),
 	};
 	cs_error_t error;
 
@@ -178,6 +182,10 @@ channel_open(struct group *group)
 		const struct cpg_name name = name_make(OPERATOR_GROUP_PREFIX, group);
 
 		PATIENCE_RETRY(error, cpg_join(channel.cpg, &name));
+		if (error == CS_ERR_ACCESS)
+			fail("This user may only see the status of \"%s\". This command needs "
+			    "root, or that name under \"replicas\" in uidgid of corosync.conf.",
+			    group->name);
 	}
 	patience_end();
 	channel.group = group;

@@ -5,7 +5,6 @@
  */
 #include <pwd.h>
 #include <stdarg.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <corosync/ipc/replica_note.h>
@@ -13,8 +12,6 @@
 #include "tools/common/patience.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
-
-#define PROC_PATH_BYTES	sizeof "/proc/4294967295"
 
 const struct member *
 group_require(struct group *group)
@@ -45,33 +42,6 @@ refusal_obey(const char *refusal)
 		fail("%s", refusal);
 }
 
-/* A replica that does not answer names no user. */
-static bool
-member_is_own(const struct member *member)
-{
-	char path[PROC_PATH_BYTES];
-	struct stat status;
-
-	if (member->says[REPORT_USER] != 0)
-		return member->says[REPORT_USER] - 1 == geteuid();
-	(void) snprintf(path, sizeof path, "/proc/%" PRIu32, member->pid);
-	return member->nodeid == local_nodeid && stat(path, &status) == 0
-	    && status.st_uid == geteuid();
-}
-
-/* The same number may be another user on another node, so the replicas of this one decide. */
-static bool
-group_is_own(const struct group *group)
-{
-	bool is_here = false, own[2] = { false, false };
-
-	MEMBERS_FOREACH(member, group) {
-		is_here |= member->nodeid == local_nodeid;
-		own[member->nodeid == local_nodeid] |= member_is_own(member);
-	}
-	return own[is_here];
-}
-
 static cmap_handle_t
 cmap_connect(void)
 {
@@ -82,23 +52,6 @@ cmap_connect(void)
 	PATIENCE_RETRY(error, cmap_initialize(&cmap));
 	channel_require(error);
 	return cmap;
-}
-
-/* The daemon checks the right before it finds that there is no such key. */
-void
-right_require(const struct group *group)
-{
-	const cmap_handle_t cmap = cmap_connect();
-	const cs_error_t error = cmap_delete(cmap, CMAP_NOTE_KEY);
-
-	(void) cmap_finalize(cmap);
-	patience_end();
-	if (error == CS_ERR_ACCESS && !group_is_own(group))
-		fail("This order can drop acknowledged commands. Only root, the user of the "
-		    "replicas, and users with \"rights: change\" in uidgid of corosync.conf may "
-		    "give it.");
-	if (error != CS_ERR_ACCESS && error != CS_ERR_NOT_EXIST)
-		channel_require(error);
 }
 
 void
@@ -288,7 +241,6 @@ restart_run(struct group *group, const char *)
 	    .serial = options.force };
 	const bool has_state = group_highest(group, REPORT_ORIGIN) != 0;
 
-	right_require(group);
 	refusal_obey(restart_refusal(group, &survivor, options.nodeid != 0, options.force));
 	order_log(group, "a restart%s. Node %" PRIu32 " is at position %" PRIu64 ".",
 	    options.force ? " with --force" : "", survivor.nodeid, survivor.says[REPORT_LOGGED]);
@@ -389,7 +341,6 @@ skip_run(struct group *group, const char *position_text)
 	if (strtoull(position_text, &end, 10) != position || *end != '\0')
 		fail("The failed command has the position %" PRIu64 ", not \"%s\".", position,
 		    position_text);
-	right_require(group);
 	refusal_obey(skip_refusal(group, &first, options.force));
 	order_log(group, "a skip%s, which drops the command at position %" PRIu64 ".",
 	    options.force ? " with --force" : "", position);

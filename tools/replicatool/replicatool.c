@@ -152,6 +152,8 @@ group_run(const struct command *command, int count, char **arguments)
 	if (!library_check(PROGRAM, "libcpg.so.4"))
 		exit(EXIT_FAILURE);
 	(void) snprintf(group.name, sizeof group.name, "%s", count > 0 ? arguments[0] : "");
+	options.observes = command->run == status_run || command->run == wait_run
+	    || command->run == forget_run;
 	command->run(&group, count > 1 ? arguments[1] : nullptr);
 }
 

@@ -47,6 +47,7 @@ struct backup {
 /* replicatool.c */
 extern struct options {
 	bool all, any, force, json, metrics, raw;
+	bool observes;			/* the command needs only the status of the replicas */
 	const char *metrics_path;
 	uint64_t timeout_ns;
 	uint32_t nodeid;		/* 0: none is named */
@@ -113,8 +114,6 @@ void status_run(struct group *group, const char *unused);
 const struct member *group_require(struct group *group);
 /* Fails with the refusal, unless that is NULL. */
 void refusal_obey(const char *refusal);
-/* Fails unless this user may give orders to the group. */
-void right_require(const struct group *group);
 /* Tells the log of the daemon, which adds the user. */
 void order_log(const struct group *group, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -190,6 +190,8 @@ call_get(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *a
 		call_get_rest(cmap, client, ask);
 		return;
 	}
+	if (cmap_begun_has(ask->key))
+		(void) cmap_replica_claim(cmap, client, ask->key);
 	if (cmap_map_has(ask->head.map, ask->key))
 		r = cmap_begun_has(ask->key) ? cmap_begun_get(cmap, ask->key, &value)
 		    : strcmp(ask->key, CMAP_NOTE_KEY) == 0 ? cmap_note_get(&value)
@@ -218,7 +220,7 @@ prefix_find(struct cmap *cmap, const struct cmap_ask *ask, uint32_t len)
 }
 
 static int
-value_set(struct cmap *cmap, const struct cmap_client *client, const struct cmap_ask *ask)
+value_set(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *ask)
 {
 	const struct cs_value value = {
 		.type = ask->head.argument, .data = ask->rest, .len = ask->rest_len,
@@ -233,9 +235,10 @@ value_set(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 	if (!cmap_map_has(ask->head.map, ask->key))
 		return -EACCES;
 	if (cmap_begun_has(ask->key))
-		return cmap_begun_set(cmap, ask->key, &value);
+		return cmap_replica_claim(cmap, client, ask->key)
+		    ? cmap_begun_set(cmap, ask->key, &value) : -EACCES;
 	if (strcmp(ask->key, CMAP_NOTE_KEY) == 0)
-		return cmap_note_set(cmap, client->conn, &value);
+		return cmap_note_set(cmap, client, &value);
 	if (ask->head.offset > 0) {
 		int r = prefix_find(cmap, ask, ask->head.offset);
 
@@ -512,7 +515,7 @@ cmap_dump(void *instance)
 
 __attribute__((visibility("default"))) extern const struct cs_engine cs_engine_descriptor;
 const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_2,
+	.abi = CS_ENGINE_ABI_7,
 	.size = sizeof(struct cs_engine),
 	.flags = CS_ENGINE_ALWAYS | CS_ENGINE_LOCAL | CS_ENGINE_EARLY,
 	.service_id = 0,

@@ -415,7 +415,7 @@ end_set(struct cmap *cmap, const char *name, const struct cs_value *value)
 	return 0;
 }
 
-/* Each client may run a replica, so this needs no right to change keys. */
+/* This needs no right to change keys.  cmap_replica.c checks the right to run the replica. */
 int
 cmap_begun_set(struct cmap *cmap, const char *key, const struct cs_value *value)
 {

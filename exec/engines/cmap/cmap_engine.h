@@ -10,6 +10,7 @@
 #include <corosync/cmap.h>
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/cmap_wire.h>
+#include "exec/base/replica_names.h"
 
 #define CMAP_TRACKERS_MAX	65536u	/* of one client */
 
@@ -39,6 +40,7 @@ struct cmap_client {
 	uint8_t *large;
 	size_t large_len;
 	uint32_t large_type;
+	struct replica_name replica;	/* that it may run, even if uidgid changes */
 };
 
 #define CMAP_BEGUN_WORDS	(CS_ENGINE_KEEP_MAX / sizeof(uint64_t))
@@ -102,8 +104,14 @@ void cmap_ends_confchg(void *instance, const struct cs_configuration *configurat
 /* False: the message is of another kind. */
 [[nodiscard]] bool cmap_ends_deliver(struct cmap *cmap, const void *data, size_t len);
 
+/* Whether the client may set this key of cmap_begun_has().  If so, it keeps that right. */
+bool cmap_replica_claim(const struct cmap *cmap, struct cmap_client *client, const char *key);
+[[nodiscard]] bool cmap_replica_may_note(const struct cmap *cmap, const struct cmap_client *client,
+    const char *text);
+
 int cmap_note_get(struct cs_value *ret_value);
-int cmap_note_set(struct cmap *cmap, const struct cs_conn *conn, const struct cs_value *value);
+int cmap_note_set(struct cmap *cmap, const struct cmap_client *client,
+    const struct cs_value *value);
 void cmap_kept(void *instance, const char *name, int error);
 
 int cmap_trackers_init(struct cmap *cmap);

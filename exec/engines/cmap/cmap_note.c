@@ -38,17 +38,20 @@ text_clean(uint8_t *text, size_t len)
 }
 
 int
-cmap_note_set(struct cmap *cmap, const struct cs_conn *conn, const struct cs_value *value)
+cmap_note_set(struct cmap *cmap, const struct cmap_client *client, const struct cs_value *value)
 {
+	const struct cs_conn *conn = client->conn;
 	const uint64_t now_ns = cmap->ops->now_ns(cmap->host);
 	char text[CMAP_NOTE_BYTES + 1] = "";
 
 	if (value->type != CS_VALUE_STRING || value->len == 0 || value->len > CMAP_NOTE_BYTES)
 		return -EINVAL;
+	memcpy(text, value->data, value->len);
+	if (!cmap_replica_may_note(cmap, client, text))
+		return -EACCES;
 	if (cmap->notes_ns > now_ns + BURST_NS)
 		return -ENOSPC;
 	cmap->notes_ns = (cmap->notes_ns > now_ns ? cmap->notes_ns : now_ns) + NOTE_NS;
-	memcpy(text, value->data, value->len);
 	text_clean((uint8_t *) text, strlen(text));
 	cmap->ops->log(cmap->host, LOG_WARNING, "Process %d of user %u: %s",
 	    (int) cmap->ops->conn_pid(conn), (unsigned int) cmap->ops->conn_uid(conn), text);

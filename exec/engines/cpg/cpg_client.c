@@ -32,7 +32,7 @@ ring_send(struct cpg_engine *engine, enum cs_guarantee guarantee,
 	return engine->ops->multicast(engine->host, guarantee, iov, payload_len > 0 ? 2 : 1);
 }
 
-static int
+int
 cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
     size_t payload_len)
 {
@@ -60,6 +60,8 @@ local_new(struct cpg_engine *engine, struct cpg_client *client,
 	struct cpg_message message = { .type = CPG_MESSAGE_JOIN, .name = *name };
 	struct cpg_local *local;
 
+	if (!cpg_replica_admit(engine, client, name))
+		return CS_ERR_ACCESS;
 	if (other != nullptr && !is_going(engine, other)
 	    && cpg_pid_yield(engine, client, other->client))
 		other = cpg_local_find_named(engine, client->pid, name);
@@ -76,6 +78,7 @@ local_new(struct cpg_engine *engine, struct cpg_client *client,
 	local->pid = client->pid;
 	local->name = *name;
 	local->allows_bypass = (client->flags & CPG_WIRE_ALLOW_BYPASS) != 0;
+	local->observes = cpg_replica_observes(client, name);
 	message.id = local->id;
 	message.pid = client->pid;
 	if (ring_send(engine, cpg_bypass_join_guarantee(engine, local), &message, nullptr, 0) < 0) {
@@ -392,7 +395,7 @@ call_large_end(struct cpg_engine *engine, struct cpg_client *client,
 		cpg_reply(engine, client, CS_ERR_NOT_EXIST);
 		return;
 	}
-	if (client->large_taken != client->large_total) {
+	if (local->observes || client->large_taken != client->large_total) {
 		cpg_reply(engine, client, CS_ERR_INVALID_PARAM);
 		return;
 	}
@@ -559,7 +562,8 @@ cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 	if (client->local != nullptr && client->local->state != CPG_LEAVING) {
 		message.id = client->local->id;
 		message.safe = guarantee == CPG_TYPE_SAFE;
-		r = cpg_send(engine, &message, message.payload, message.payload_len);
+		r = client->local->observes ? cpg_observer_send(engine, client->local, &message)
+		    : cpg_send(engine, &message, message.payload, message.payload_len);
 	}
 	if (r == 0)	/* otherwise the record is offered again */
 		part_count(client, &message);

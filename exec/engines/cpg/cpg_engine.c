@@ -386,7 +386,7 @@ cpg_dump(void *instance)
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_4,
+	.abi = CS_ENGINE_ABI_7,
 	.size = sizeof (struct cs_engine),
 	.flags = CS_ENGINE_IN_PLACE,
 	.service_id = 2,

@@ -41,12 +41,14 @@
 #include <corosync/ipc/ring.h>
 
 #include "exec/base/assert.h"
+#include "exec/base/limiter.h"
 #include "exec/engines/cpg/cpg_group.h"
 #include "exec/engines/cpg/cpg_message.h"
 
 #define CPG_VERSION		3u	/* of the engine; a 0.6.0 node acts on a lower one */
 #define CPG_GROUP_LOCALS_MAX	2048u	/* then a change of the group writes 50 MB */
 #define CPG_LOCAL_BUCKETS	4096u
+#define CPG_REFUSALS_MAX	64u	/* log lines in a minute about the use of replicas */
 
 enum cpg_local_state { CPG_JOINING, CPG_MEMBER, CPG_LEAVING };
 
@@ -75,6 +77,9 @@ struct cpg_local {
 	bool large_void;		/* a process has joined since that first part */
 	bool allows_bypass;		/* by the flag of its handle */
 	bool objects;			/* neither that flag nor the configuration allows it */
+	bool observes;			/* cpg_replica.c filters all that it sends and gets */
+	bool has_asked;			/* as an observer, with the following ticket */
+	uint64_t ticket;
 	TAILQ_ENTRY(cpg_local) objector_link;
 	struct cpg_client *client;	/* NULL: the connection has ended */
 	struct cpg_group *group;	/* NULL until the JOIN was ordered */
@@ -133,6 +138,7 @@ struct cpg_engine {
 	bool lanes_wait;		/* something may wait in them */
 	struct cpg_deferral deferral;
 	struct cpg_counters counters;
+	struct limiter refusals[CPG_REFUSALS_MAX];	/* by user and replica */
 };
 
 /* cpg_client.c */
@@ -141,6 +147,9 @@ void cpg_conn_close(void *instance, struct cs_conn *conn);
 void cpg_request(void *instance, struct cs_conn *conn, const struct cs_request *request);
 int cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *record);
 void cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t error);
+/* 0, or an error of multicast(). */
+int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
+    size_t payload_len);
 /* The local process's DEPART was ordered, or its JOIN was refused.  Frees it. */
 void cpg_local_end(struct cpg_engine *engine, struct cpg_local *local);
 /* Send the DEPART messages and joins that had to wait. */
@@ -176,6 +185,19 @@ bool cpg_pmxcfs_owns(const struct cpg_engine *engine, const struct cpg_group *gr
 void cpg_pmxcfs_change(struct cpg_engine *engine, const struct cpg_change *change);
 /* Quorum was decided, or the timer has expired. */
 void cpg_pmxcfs_look(struct cpg_engine *engine);
+
+/* cpg_replica.c */
+/* Whether the client may join that group.  Logs a refusal. */
+[[nodiscard]] bool cpg_replica_admit(struct cpg_engine *engine, const struct cpg_client *client,
+    const struct cpg_group_name *name);
+/* Whether it would be an observer there. */
+bool cpg_replica_observes(const struct cpg_client *client, const struct cpg_group_name *name);
+/* Like cpg_send().  -EBADMSG: an observer may not send that. */
+int cpg_observer_send(struct cpg_engine *engine, struct cpg_local *local,
+    const struct cpg_message *message);
+/* `iov` has the head of a CPG_EVENT_DELIVER, and then the pieces of the message. */
+void cpg_observer_deliver(struct cpg_engine *engine, const struct cpg_local *local,
+    const struct iovec *iov, size_t iov_count);
 
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */

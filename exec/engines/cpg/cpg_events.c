@@ -189,7 +189,9 @@ cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
 		if (function == CPG_EVENT_PART && local->id == message->id
 		    && node_id == engine->ops->node_id(engine->host))
 			own_part(engine, local, message);
-		else
+		else if (!local->observes)
 			event(engine, local->client, function, iov, 2 + rest_count);
+		else if (function == CPG_EVENT_DELIVER)
+			cpg_observer_deliver(engine, local, iov, 2 + rest_count);
 	}
 }

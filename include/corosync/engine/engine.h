@@ -60,6 +60,7 @@ extern "C" {
 #define CS_ENGINE_ABI_4		4u
 #define CS_ENGINE_ABI_5		5u
 #define CS_ENGINE_ABI_6		6u
+#define CS_ENGINE_ABI_7		7u
 #define CS_ENGINE_SYMBOL	"cs_engine_descriptor"
 #define CS_ENGINE_MEMBERS_MAX	128u
 
@@ -400,6 +401,13 @@ struct cs_host_ops {
 
 	/* Quorum has been forced.  Ends CS_KEY_OUTDATED, unless CS_KEY_REFUSED is set. */
 	void (*outdated_override)(struct cs_host *host);
+
+	/* ---- edition 7 ---- */
+
+	/* May this client use the replicas whose name has these bytes?  True if conn_may_change()
+	 * is, and if the keys uidgid.* list the name for its user or group. */
+	bool (*conn_may_run)(const struct cs_host *host, const struct cs_conn *conn,
+	    const void *name, size_t len);
 };
 
 /* The first member of every struct cs_host. */

@@ -45,6 +45,10 @@ enum cpg_wire_event : uint32_t {
 #define CPG_WIRE_WANT_TOTEM	1u	/* of cpg_wire_open.flags: send CPG_EVENT_TOTEM */
 #define CPG_WIRE_WANT_INITIAL	2u	/* and one after each join */
 #define CPG_WIRE_ALLOW_BYPASS	4u	/* The daemon ignores flags that it does not know. */
+#define CPG_WIRE_OBSERVE	8u	/* in a group "replctl:", only ask for the status */
+
+/* For corosync-replicatool, this flag of cpg_model_v1_data_t sets CPG_WIRE_OBSERVE. */
+#define CPG_MODEL_V1_OBSERVE	0x20000
 
 #define CPG_WIRE_PART_FIRST	1u
 #define CPG_WIRE_PART_LAST	2u

@@ -301,7 +301,8 @@ static const char *
 error_explain(cs_error_t error)
 {
 	if (error == CS_ERR_ACCESS)
-		return "This user may not connect to the daemon.  See uidgid in corosync.conf(5).";
+		return "This user may not connect to the daemon, or may not run this replica.  "
+		    "See uidgid in corosync.conf(5).";
 	if (error == CS_ERR_EXIST)
 		return "An earlier replica of the same name in this process has not left yet.";
 	if (error == CS_ERR_NOT_SUPPORTED)
