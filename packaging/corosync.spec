@@ -92,6 +92,7 @@ export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %configure --localstatedir=%{_var} --runstatedir=/run --docdir=%{_docdir}/corosync \
     --with-systemdsystemunitdir=%{_unitdir}
 %make_build
+packaging/preinst > scriptlet
 
 %install
 %make_install
@@ -101,15 +102,15 @@ mkdir -p .%{_sysconfdir}/corosync/uidgid.d .%{_sysconfdir}/sysconfig .%{_var}/li
     .%{_var}/log/cluster .%{_var}/log/corosync
 touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 
-%pre -f packaging/version-check
+%pre -f scriptlet
 
-%pre -n corosynclib -f packaging/version-check
+%pre -n corosynclib -f scriptlet
 
-%pre -n corosynclib-devel -f packaging/version-check
+%pre -n corosynclib-devel -f scriptlet
 
-%pre iba -f packaging/version-check
+%pre iba -f scriptlet
 
-%pre vqsim -f packaging/version-check
+%pre vqsim -f scriptlet
 
 %post
 %{?systemd_post:%{systemd_post corosync.service}}

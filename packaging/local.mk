@@ -23,7 +23,7 @@ DEB_KEY =
 # "make qualify" sets these to build in another release of Debian.
 deb_dir = deb
 deb_prefix =
-EXTRA_DIST += packaging/repository packaging/version-check
+EXTRA_DIST += packaging/preinst packaging/repository packaging/version-check
 .PHONY: deb packages-version
 packages-version:
 	@grep -q '^cluster-executive (3\.99+$(VERSION)-' $(srcdir)/debian/changelog && \

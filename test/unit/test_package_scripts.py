@@ -43,6 +43,7 @@ quorum {
 }
 """
 SAMPLE = (TOP / "debian/corosync.conf").read_text()
+PREINST = subprocess.check_output([TOP / "packaging/preinst"], text=True)
 BROKEN = GOOD + "}\n"
 ENCRYPTED = GOOD.replace("version: 2", "version: 2\ncrypto_cipher: aes256\ncrypto_hash: sha256")
 SILENT = GOOD.replace("127.0.0.1", "203.0.113.251")
@@ -96,7 +97,7 @@ class Machine(unittest.TestCase):
         (self.root / "run/systemd/system").mkdir(parents=True)
         for name in "postinst", "prerm":
             self.script(name, (TOP / f"debian/corosync.{name}").read_text())
-        self.script("version-check", (TOP / "packaging/version-check").read_text())
+        self.script("version-check", PREINST)
         spec = (TOP / "packaging/corosync.spec").read_text().replace("%{_datadir}", "/usr/share")
         self.script("posttrans", "#!/bin/sh\n" + re.search(r"%posttrans\n(.*?)\n\n", spec, re.S)[1])
         self.script("usr/share/corosync/restart-check", re.sub(
@@ -112,6 +113,8 @@ class Machine(unittest.TestCase):
             export COROSYNC_MAIN_CONFIG_FILE="${{COROSYNC_MAIN_CONFIG_FILE-{self.conf}}}"
             exec {Path("corosync").resolve()} --run-dir {self.root}/run "$@\"""")
         self.program("etc/init.d/corosync", "exit 1")
+        self.program("bin/corosync-cpgtool", "echo GRP_NAME,PID,NODEID")
+        self.program("bin/corosync-cfgtool", "echo Local node ID 1")
         self.program("bin/corosync-cmapctl", f"cat {self.write('keys', '')}")
         (self.root / "usr/share/corosync/corosync_setup").symlink_to(
             TOP / "tools/setup/corosync_setup")
@@ -298,7 +301,12 @@ class Scripts(Machine):
             self.unit(MainPID=self.daemon_start(banner))
             self.assert_restarts()
 
+    def settings_omit(self):
+        """The preinst runs the installed script to find the file, but these tests have none."""
+        self.write("usr/share/corosync/restart-check", "raise SystemExit\n")
+
     def test_nothing_overrides_a_running_daemon_before_0_6_0(self):
+        self.settings_omit()
         self.program("bin/dpkg-query", "echo installed 3.99+0.6.0-1")
         for banner in *OLD_BANNERS, *OTHER_BANNERS:
             pid = self.daemon_start(banner)
@@ -311,6 +319,7 @@ class Scripts(Machine):
                 self.assertEqual(self.refusal("abort-upgrade"), "")
 
     def test_rpm_judges_the_installed_daemon(self):
+        self.settings_omit()
         self.program("bin/systemctl", "echo 0")
         for version in "0.1.0", "3.99+0.2.0", "3.99+0.5.0", "3.99+0.6.0", "3.99+0.10.0", "3.1.9":
             self.program("usr/sbin/corosync", f'echo "{BANNER.format(version)}"')
@@ -322,9 +331,9 @@ class Scripts(Machine):
 
     def test_each_rpm_package_makes_the_check(self):
         spec = (TOP / "packaging/corosync.spec").read_text()
-        self.assertCountEqual(re.findall(r"^%pre(.*) -f packaging/version-check$", spec, re.M),
+        self.assertCountEqual(re.findall(r"^%pre(.*) -f scriptlet$", spec, re.M),
                               re.findall(r"^%files(.*)", spec, re.M))
-        self.assertNotIn("%", (TOP / "packaging/version-check").read_text())
+        self.assertNotIn("%", PREINST)
 
 
 def file_draw(draw: random.Random, key: str) -> tuple[str, bool]:
@@ -544,7 +553,7 @@ class Conffile(Machine):
         self.program("usr/share/corosync/restart-check", "exit 0")
         scripts = {f"DEBIAN/{name}": self.moved(text).replace(" /var/", f" {self.root}/var/")
                    for name, text in {
-            "preinst": (TOP / "packaging/version-check").read_text()
+            "preinst": PREINST
             + (TOP / "debian/corosync.preinst.tail").read_text(),
             "postinst": (TOP / "debian/corosync.postinst").read_text(),
             "postrm": (TOP / "debian/corosync.postrm").read_text()}.items()}
@@ -682,7 +691,7 @@ class Installations(unittest.TestCase):
         cls.top = Path(tempfile.mkdtemp())
         cls.addClassCleanup(shutil.rmtree, cls.top)
         cls.new = [cls.package(name, cls.NEW, cls.relations(name), "preinst",
-                               (TOP / "packaging/version-check").read_text())
+                               PREINST)
                    for name in ("corosync", *LIBRARIES)]
 
     @classmethod

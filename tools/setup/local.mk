@@ -58,6 +58,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/probes.py \
 	tools/setup/corosync_setup/agent/qdevice.py \
 	tools/setup/corosync_setup/agent/remarks.py \
+	tools/setup/corosync_setup/agent/replica_users.py \
 	tools/setup/corosync_setup/agent/replicas.py \
 	tools/setup/corosync_setup/agent/scheduler.py \
 	tools/setup/corosync_setup/agent/server.py \

@@ -11,7 +11,7 @@ same name.
     probes    datagrams that test ports
     workload  the services on top, with scheduler and replicas
     switch    the daemon and its services in a switch, with obstacles, debs and store
-    upgrade   the installation of newer packages, with old_defaults
+    upgrade   the installation of newer packages, with old_defaults and replica_users
 
     clients, drbd, maintenance, node_state, pacemaker, pacemaker_key, past, qdevice, uidgid, units,
     witness

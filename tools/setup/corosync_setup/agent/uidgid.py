@@ -10,10 +10,9 @@ from ..common.constants import UIDGID
 from ..common.programs import command
 from .core import Agent, Requests
 from .files import file_write
+from .replica_users import FILE_NAME, OLD_COPIES
 
 TRIAL_FILE = "totem {\nversion: 2\n}\nnodelist {\nnode {\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}\n"
-OLD_COPIES = ("~", ".bak", ".old", ".orig", ".rpmsave", ".rpmorig", ".rpmnew", ".dpkg-old",
-              ".dpkg-dist", ".dpkg-new")
 Files = dict[str, tuple[str, int]]      # the hexadecimal data and the mode, by the name
 
 
@@ -22,6 +21,11 @@ def _read(directory: Path) -> Files:
     return {path.name: (path.read_bytes().hex(), stat.S_IMODE(path.stat().st_mode))
             for path in sorted(directory.glob("[!.]*"))
             if path.is_file() and not path.name.endswith(OLD_COPIES)}
+
+
+def _offer(directory: Path) -> Files:
+    """The file of an upgrade has numbers, which may belong to other users on another node."""
+    return {name: file for name, file in _read(directory).items() if name != FILE_NAME}
 
 
 def _write(directory: Path, files: Files) -> None:
@@ -71,7 +75,7 @@ def _choose(directory: Path, offered: Files) -> tuple[Files, dict[str, str]]:
 
 def requests(agent: Agent) -> Requests:
     directory = agent.directory / UIDGID
-    return {"uidgid_read": functools.partial(_read, directory),
+    return {"uidgid_read": functools.partial(_offer, directory),
             "uidgid_choose": functools.partial(_choose, directory),
             "uidgid_write": functools.partial(_write, directory),
             "uidgid_delete": functools.partial(_delete, directory)}

@@ -14,8 +14,8 @@ from .. import Failure
 from ..common.checks import Check, Refusal
 from ..common.programs import command_within, must
 from ..common.sides import OURS, side_of
-from . import debs, obstacles, old_defaults, versions
-from .core import Agent, Requests, proxmox_refuse
+from . import debs, obstacles, old_defaults, replica_users, versions
+from .core import Agent, Requests, daemon_uid, proxmox_refuse
 from .files import text_read
 from .store import Store
 
@@ -30,6 +30,7 @@ class Upgrader:
         self.agent = agent
         self.texts: tuple[str, str] | None = None       # corosync.conf, and its replacement
         self.words: list[str] = []
+        self.unclear: list[str] | None = None           # the replicas that the user was told of
 
     def _apt(self, *options: str, **environment: str) -> None:
         done = command_within(None, "apt-get", "--yes", "--no-remove", "--no-install-recommends",
@@ -74,7 +75,20 @@ class Upgrader:
         old_defaults.key_check(program, text, self.agent.directory)
         if found["changes"]:
             self.texts = text, found["text"]
-        return {**found, "admitted": old_defaults.admitted(program, text, self.agent.directory)}
+        entries, self.unclear = replica_users.plan(self.agent.file, daemon_uid())
+        return {**found, "admitted": old_defaults.admitted(program, text, self.agent.directory),
+                "replicas": entries, "unclear": self.unclear}
+
+    def _replicas_admit(self) -> None:
+        """Looks again, because replicas may have started while other nodes were upgraded."""
+        if self.unclear is None:
+            return
+        try:
+            unclear = replica_users.admit(self.agent.file, daemon_uid()).obstacles
+        except OSError as error:
+            raise Failure(f"The running replicas cannot be added to uidgid.d: {error}") from None
+        if new := [line for line in unclear if line not in self.unclear]:
+            raise Failure("\n".join([*new, "Run the command again."]))
 
     @contextmanager
     def _defaults_written(self) -> Iterator[None]:
@@ -101,6 +115,7 @@ class Upgrader:
         """After a power failure within dpkg, apt demands that dpkg first completes what it can."""
         if any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
             command_within(None, "dpkg", "--force-confold", "--configure", "--pending", **QUIET)
+        self._replicas_admit()
         with self._defaults_written(), debs.configuration_kept(Path("/")):
             self._apt(**ALL_STOPPED if all_are_stopped else {})
         must("systemctl", "daemon-reload")

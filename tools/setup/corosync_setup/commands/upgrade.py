@@ -72,7 +72,18 @@ class OldDefaults:
             options, {host: host.call("clients_locked_out", found["admitted"])
                       for host, found in self.found.items()},
             "Then run: " + options.line("sync", "--from", "NODE"))
+        self._replicas_check()
         run.advice += [*self._file_advice(), *self._bypass_advice()]
+
+    def _replicas_check(self) -> None:
+        unclear = [f"{host.name}: {line}" for host, found in self.found.items()
+                   for line in found["unclear"]]
+        with self.options.checking(Check.LOCKED_OUT):
+            if unclear:
+                raise Failure("\n".join([
+                    *unclear, "The new daemon would refuse such a replica. Stop it, or write a "
+                    "file into uidgid.d on that node, whose section uidgid has its user as 'uid' "
+                    "and its name as 'replicas'."]))
 
     def _file_advice(self) -> Iterable[str]:
         keys = {key for found in self.found.values() for key in found["changes"]}
@@ -99,6 +110,9 @@ class OldDefaults:
         for host in edited:
             keys = ", ".join(map("=".join, self.found[host]["changes"].items()))
             self.run.step(f"write {keys} into corosync.conf", [host])
+        for host in hosts:
+            for kind, number, replica in self.found.get(host, {}).get("replicas", ()):
+                self.run.step(f"let {kind} {number} run the replica {replica}", [host])
         self.run.do("install the packages", hosts, ("upgrade_install", all_are_stopped))
         for host in [] if self.run.dry else edited:
             host.text = self.found[host]["text"]
