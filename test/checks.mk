@@ -8,7 +8,7 @@ EXTRA_DIST += test/known.sh test/KNOWN-FAILURES.md
 # test/queue takes the place of automake's runner.
 EXTRA_DIST += test/queue test/queue.table test/queue.sh
 TESTS += test/queue.sh
-installing_tests = %/engine.test %/test_install.sh %/test_savings_readme.sh
+installing_tests = %/engine.test %/test_install.sh %/test_savings_readme.sh %/test_ledger_cmake.sh
 check-TESTS: $(check_PROGRAMS) $(check_LTLIBRARIES)
 	@test -z '$(filter $(installing_tests),$(TESTS))' || $(MAKE) installation.cache/output
 	@set -- $(TESTS); test $$# = 0 || exec $(srcdir)/test/queue "$$@"

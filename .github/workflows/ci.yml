@@ -26,7 +26,8 @@ jobs:
             image: debian:13
             command: >-
               ./quickstart && QUICKSTART_PACKAGES='valgrind clang-tidy-22 abigail-tools spin qemu-system-x86
-              busybox-static xz-utils zstd ibverbs-providers libqpid-proton11-dev python3-qpid-proton'
+              busybox-static xz-utils zstd ibverbs-providers libqpid-proton11-dev python3-qpid-proton
+              libsqlite3-dev'
               ./quickstart check && make -C build -j"$(nproc)" check
     container:
       image: ${{ matrix.image }}
@@ -90,7 +91,7 @@ jobs:
           check clang-22 llvm-22 libclang-rt-22-dev libqpid-proton11-dev python3 nftables iproute2 procps
           build-essential debhelper dh-python debootstrap gpg gpg-agent systemd e2fsprogs rpm
           qemu-system-x86 qemu-user busybox-static valgrind spin
-          python3-qpid-proton xz-utils zstd ibverbs-providers openssh-client libwrap0
+          python3-qpid-proton xz-utils zstd ibverbs-providers openssh-client libwrap0 libsqlite3-dev
           gcc-i686-linux-gnu gcc-s390x-linux-gnu gcc-aarch64-linux-gnu
           libc6-dev-i386-cross libc6-dev-s390x-cross libc6-dev-arm64-cross
       - uses: actions/checkout@v4

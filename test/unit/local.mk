@@ -7,6 +7,7 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_install.sh test/unit/test_keygen.sh test/unit/test_man.sh \
 	test/unit/test_quickstart.sh test/unit/test_version.sh test/unit/test_known.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
+	test/unit/test_ledger_cmake.sh \
 	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_left_out.sh \
 	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py \
 	test/unit/test_pages.sh test/unit/test_setup_witness.py \
@@ -39,7 +40,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
 	test/unit/test_nodes test/unit/test_process test/unit/test_reload test/unit/test_ring \
 	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
-	test/unit/test_sam_replica test/unit/test_loans \
+	test/unit/test_sam_replica test/unit/test_sam_suspension test/unit/test_loans \
 	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
 	test/unit/test_backlog test/unit/test_window test/unit/test_stall test/unit/test_wait \
@@ -184,6 +185,8 @@ test_unit_test_ring_LDADD = $(CHECK_LIBS) -lpthread
 test_unit_test_sam_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
 test_unit_test_sam_daemon_LDADD = lib/sam/sam_daemon.lo lib/sam/sam_ping.lo $(CHECK_LIBS)
 test_unit_test_sam_endings_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
+test_unit_test_sam_suspension_LDADD = lib/sam/sam_suspension.lo lib/sam/sam_watch.lo libsam.la \
+	$(CHECK_LIBS)
 test_unit_test_sam_replica_LDADD = libsam.la libcorosync_replica.la $(CHECK_LIBS)
 test_unit_test_loans_LDADD = libreplicaparts.la $(CHECK_LIBS)
 
