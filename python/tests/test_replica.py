@@ -190,7 +190,7 @@ class ReplicaTest(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "the version must be"):
             self.start(version="1.0")
         with self.assertRaisesRegex(ReplicaStoppedError, "Not a directory"):
-            self.start(directory="/dev/null/state")
+            Replica("unusable", **Text().arguments(), directory="/dev/null/state")
         self.assertEqual(replica.submit(b"a", PATIENCE), 1)
 
     def test_without_a_majority(self) -> None:
