@@ -272,6 +272,9 @@ class Machine:
         outcome = ctypes.c_int()
         timeout -= self._release_prevent(timeout / 2)
         limit = math.ceil(min(max(timeout, 0) * 1000, _INT_MAX))
+        # In a callback the library runs no changed(), and would leave the lease to expire.
+        if threading.get_ident() == self.owner.dispatcher and self.stepped_down.is_set():
+            _native.replica_hooks.release(self._handle)
         code = _native.replica.close(self._handle, limit, outcome)
         self._failure_log()
         if code != CS_OK:

@@ -225,6 +225,7 @@ replica_quick = Library("libcorosync_replica.so.1", "replica_", {
     "status_get_2": (Handle, POINTER(ReplicaStatus)),
 }, ctypes.PyDLL)
 replica_hooks = Library("libcorosync_replica.so.1", "corosync_replica_", {
+    "release": (Handle,),
     "stop": (Handle, c_char_p),
     "warn": (Handle, c_char_p),
 }, ctypes.PyDLL)

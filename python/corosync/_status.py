@@ -29,7 +29,7 @@ class ReplicaCause(IntEnum):
     NONE = 0
     """It is ready, or only the reason tells why not."""
     ACCESS = 1
-    """This user may not connect to the daemon."""
+    """This user may not connect to the daemon, or may not run this replica."""
     COMMAND = 2
     """`apply` has failed.  An operator can skip the command."""
     DIFFERS = 3

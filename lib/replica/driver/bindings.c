@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * A language binding puts the failure of a callback into the status.
+ * A language binding puts the failure of a callback into the status, and reports the loss of the
+ * lead where the library can run no callback.
  */
 #include <corosync/util/utf8.h>
 #include "lib/client/client.h"
@@ -60,6 +61,20 @@ corosync_replica_warn(replica_handle_t handle, const char *text)
 	if (text != nullptr)
 		reason_make(warning, "The replica is ready, but ", text);
 	core_warn(&replica->core, warning);
+	shell_settle(replica);
+	return replica_leave(handle, replica, CS_OK);
+}
+
+cs_error_t
+corosync_replica_release(replica_handle_t handle)
+{
+	CANCEL_DEFER;
+	struct replica *replica = replica_enter(handle);
+
+	if (replica == nullptr)
+		return CS_ERR_BAD_HANDLE;
+	core_resign(&replica->core);
+	core_notice_waive(&replica->core);
 	shell_settle(replica);
 	return replica_leave(handle, replica, CS_OK);
 }

@@ -13,5 +13,7 @@
 cs_error_t corosync_replica_stop(replica_handle_t handle, const char *reason);
 /* `text` completes "The replica is ready, but ".  NULL ends the warning. */
 cs_error_t corosync_replica_warn(replica_handle_t handle, const char *text);
+/* The binding has reported the loss of the lead itself, so another replica may lead at once. */
+cs_error_t corosync_replica_release(replica_handle_t handle);
 #pragma GCC visibility pop
 #endif
