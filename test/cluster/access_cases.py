@@ -25,7 +25,8 @@ SECRET = b"the secret of the program"
 CONF = Path(os.environ["CONF"])
 DIRECTORY = CONF.with_name("uidgid.d")
 # Some begin like others, and some have the characters of lists, files, notes and patterns.
-NAMES = [b"q", b"qq", b"Q", b"q q", b'q": q', b"*", b"\\x71", b"#{,}'", "kö".encode(), b"\xff" * 120]
+NAMES = [b"q", b"qq", b"Q", b"q q", b'q": q', b"*", b"\\x71", b"#{,}'", "kö".encode(),
+         b"\xff" * 120]
 cpg, cmap = map(ctypes.CDLL, ("libcpg.so.4", "libcmap.so.4"))
 ctypes.CDLL("libcorosync_replica.so.1")     # Other users may not reach the build directory.
 
@@ -74,14 +75,16 @@ def until(what: str, test: Callable[[], object]) -> None:
 
 def patiently(function: Callable[..., int], *arguments: object) -> int:
     codes = []
-    until("the daemon decides", lambda: codes.append(function(*arguments)) or codes[-1] != TRY_AGAIN)
+    until("the daemon decides",
+          lambda: codes.append(function(*arguments)) or codes[-1] != TRY_AGAIN)
     return codes[-1]
 
 
 def reload(text: str) -> None:
     DIRECTORY.mkdir(exist_ok=True)
     (DIRECTORY / "test").write_text(text)
-    subprocess.run([os.environ["CFGTOOL"], "-R"], check=True, stdout=subprocess.DEVNULL, timeout=100)
+    subprocess.run([os.environ["CFGTOOL"], "-R"], check=True, stdout=subprocess.DEVNULL,
+                   timeout=100)
 
 
 def section(user: User, *lines: str) -> str:
@@ -176,8 +179,8 @@ def case_monitor() -> None:
     status_check(MONITOR)
     require(MONITOR.tool("wait", "stock", "--all", "--timeout=20").returncode, 0)
     require(MONITOR.tool("wait", "stock", "--timeout=0").returncode, 1)
-    require(b'corosync_replicas_ready{group="stock"} 1' in MONITOR.tool("status", "--metrics").stdout,
-            True)
+    metrics = MONITOR.tool("status", "--metrics").stdout
+    require(b'corosync_replicas_ready{group="stock"} 1' in metrics, True)
     backup = CONF.with_name("backup")
     require(ROOT.tool("backup", "stock", backup).returncode, 0)
     for words in (("backup", "stock", "-"), ("restore", "stock", backup, "--force"),
@@ -190,7 +193,8 @@ def case_monitor() -> None:
 
 def case_life() -> None:
     def acknowledged() -> int:
-        return int([line for line in said().split("\n")[:-1] if " progress " in line][-1].split()[4])
+        lines = [line for line in said().split("\n")[:-1] if " progress " in line]
+        return int(lines[-1].split()[4])
 
     reload(section(SHOP))
     with worker(SHOP, "my shop", "-c", "1", "-w", "1", "-p", "10000") as said:
