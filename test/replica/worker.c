@@ -20,7 +20,8 @@
  *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, `hang`,
  *			`exit` or `_exit`
  *	-F FILE		names a callback and its fault, which can change at any time: `slow`,
- *			`failing`, `raising` (which aborts), `exiting`, or `waiting` for a change
+ *			`failing`, `raising` (which aborts), `exiting`, or `waiting` for a change;
+ *			a `pinned` snapshot or digest is slow in a thread of its own
  *	-i FILE		makes no requests while this file exists
  *	-D		never dispatches
  *	-E		turns wait_if_lost off
@@ -173,12 +174,27 @@ apply(void *context, const void *data, size_t len, void *request)
 }
 
 static int
+view_write(void *view, int fd)
+{
+	(void) sleep(SLOW_S);
+	return write(fd, view, sizeof object) == sizeof object ? 0 : -1;
+}
+
+static int
+view_digest(void *view, void *bytes)
+{
+	(void) sleep(SLOW_S);
+	memcpy(bytes, view, sizeof object);
+	return sizeof object;
+}
+
+static int
 snapshot(void *, int fd)
 {
 	static int count;
 	const bool first = object.place > 0 && count++ == 0;
 	const pid_t child = ballast_bytes > 0 ? fork() : 0;
-	struct object saved;
+	static struct object saved;	/* Only one snapshot runs at a time. */
 
 	if (child != 0)
 		return child;
@@ -187,8 +203,11 @@ snapshot(void *, int fd)
 		(void) sleep(300);
 	}
 	words_copy(&saved, &object, sizeof saved);
-	if ((failing[0] == 's' && object.place > 0) || callback_fails("snapshot")
-	    || write(fd, &saved, sizeof saved) != sizeof saved)
+	if ((failing[0] == 's' && object.place > 0) || callback_fails("snapshot"))
+		return -1;
+	if (fault_read("snapshot") == 'p')
+		return replica_snapshot_async(handle, view_write, &saved) == CS_OK ? 0 : -1;
+	if (write(fd, &saved, sizeof saved) != sizeof saved)
 		return -1;
 	for (size_t at = 0; object.place > 0 && at < ballast_bytes; at += 1 << 20)
 		if (write(fd, (const char *) ballast + at, 1 << 20) != 1 << 20)
@@ -219,9 +238,14 @@ restore(void *, const void *data, size_t len)
 static int
 digest(void *, void *bytes)
 {
+	static struct object saved;
+
 	if (callback_fails("digest"))
 		return -1;
-	words_copy(bytes, &object, sizeof object);
+	words_copy(&saved, &object, sizeof saved);
+	if (fault_read("digest") == 'p')
+		return replica_digest_async(handle, view_digest, &saved) == CS_OK ? 0 : -1;
+	memcpy(bytes, &saved, sizeof saved);
 	return sizeof object;
 }
 

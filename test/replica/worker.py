@@ -7,7 +7,8 @@ The options, the output, the state and the facts for the judge are those of work
 request is open.  With -m, the state also has records that take so many MB as JSON.  SIGUSR2
 resigns, and SIGTERM closes the replica.
 
-A `failing` callback returns the wrong type: text instead of bytes, or a coroutine.
+A `failing` callback returns the wrong type: text instead of bytes, or a coroutine.  The thread of a
+`pinned` one computes instead of sleeping, so that it competes for the interpreter.
 """
 import argparse
 import contextlib
@@ -53,6 +54,13 @@ async def nothing():
     pass
 
 
+def slowly(result):
+    end = time.monotonic() + SLOW_TIME
+    while time.monotonic() < end:
+        pass
+    return result
+
+
 class Worker:
     def __init__(self, options):
         self.options = options
@@ -63,7 +71,7 @@ class Worker:
                                os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
         self.id = (time.monotonic_ns() // 10**6 * 4096 + os.getpid() % 4096) & 0xffffffff
         self.numbers, self.slow_numbers = itertools.count(1), itertools.count()
-        self.acknowledged = 0
+        self.acknowledged = self.longest_ns = 0
         self.last_line = self.last_deadline = None
         self.is_idle = self.loop_ends = False
         self.lead_lock = threading.RLock()
@@ -119,6 +127,8 @@ class Worker:
         data = WORDS.pack(*self.state) + (json.dumps(self.records).encode() if self.records
                                           else b"")
         say(f"snapshot {len(data)} {(time.monotonic() - begin) * 1000:.0f}")
+        if self.fault_read("snapshot") == "pinned":
+            return lambda file: file.write(slowly(data))
         return data
 
     def restore(self, data):
@@ -129,7 +139,8 @@ class Worker:
         self.records = json.loads(data[WORDS.size:] or "{}")
 
     def digest(self):
-        return "text" if self.fails("digest") else WORDS.pack(*self.state)
+        data = "text" if self.fails("digest") else WORDS.pack(*self.state)
+        return (lambda: slowly(data)) if self.fault_read("digest") == "pinned" else data
 
     def changed(self, status):
         """An exit that ends the event loop closes the replica, which then hands over."""
@@ -157,7 +168,9 @@ class Worker:
                 self.fact_write(LEAD, (self.id, now_ns), until_ns, (status.term, 0))
             self.last_deadline = until_ns
             self.status_print(status)
-        say(f"progress {self.state[0]} {self.state[1]:016x} {self.acknowledged} 0")
+        longest_ns, self.longest_ns = self.longest_ns, 0
+        say(f"progress {self.state[0]} {self.state[1]:016x} {self.acknowledged} "
+            f"{longest_ns / 1e6:.3f}")
 
     def step_down(self, call):
         """A program that exits in changed() never stops its work, so it keeps its deadline."""
@@ -178,7 +191,9 @@ class Worker:
         return (self.id << 32 | number, time.monotonic_ns()), number % 4 == 0
 
     def acknowledge(self, kind, command, state):
-        self.fact_write(kind, command, time.monotonic_ns(), state)
+        now_ns = time.monotonic_ns()
+        self.fact_write(kind, command, now_ns, state)
+        self.longest_ns = max(self.longest_ns, now_ns - command[1])
         self.acknowledged += 1
 
     @contextlib.contextmanager
