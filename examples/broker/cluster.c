@@ -107,8 +107,7 @@ cluster_begin(bool is_alone, const char *directory)
 		.apply = on_apply, .snapshot = on_snapshot, .restore = on_restore,
 		.done = on_done, .changed = on_changed
 	};
-	struct replica_options options = { .directory = directory, .version = VERSION_EXPIRY,
-	    .wait_if_lost = directory != NULL };
+	struct replica_options options = { .directory = directory, .version = VERSION_EXPIRY };
 	cs_error_t error;
 	int fd;
 
