@@ -11,6 +11,8 @@ from __future__ import annotations
 import contextlib
 import inspect
 import io
+import itertools
+import operator
 import os
 import pickle
 import shutil
@@ -50,6 +52,7 @@ _UNPINNED = "{}() returns a function that reads the live state.  Pin a view befo
 class ReplayError(AssertionError):
     """Replicas of the program would diverge or stop."""
 
+    __module__ = "corosync.testing"
     command: int | None = None
     """The number of the first command that shows it, from 1.  0 is the state before any."""
 
@@ -67,10 +70,16 @@ class _Finding(NamedTuple):
 
 
 def _excerpts(one: str, other: str) -> str:
-    first = max(0, len(os.path.commonprefix([one, other])) - _EXCERPT_LENGTH // 2)
+    equal = sum(1 for _ in itertools.takewhile(bool, map(operator.eq, one, other)))
+    first = max(0, equal - _EXCERPT_LENGTH // 2)
     return "".join(f"\n    {'...' if first else ''}{text[first:first + _EXCERPT_LENGTH]}"
                    f"{'...' if len(text) > first + _EXCERPT_LENGTH else ''}"
                    for text in (one, other))
+
+
+def _changing(steps: dict[int, Step]) -> set[str]:
+    return {name for one, other in itertools.pairwise(steps.values())
+            for name, _ in one.variables.items() ^ other.variables.items()}
 
 
 def _program_pickle(program: object) -> tuple[bytes, dict[str, str]]:
@@ -101,12 +110,12 @@ def _program_pickle(program: object) -> tuple[bytes, dict[str, str]]:
 class _Check:
     def __init__(self, sandbox: Sandbox, order: Order, points: list[int], timeout: float) -> None:
         self._sandbox, self._order, self._points, self._timeout = sandbox, order, points, timeout
-        self._first = self._run(kept=frozenset(points))
+        self._first = self._run(kept=frozenset(points), watches=True)
         self._failure_raise(self._first)
-        steps = self._first.runs[0].values()
-        self._state = sorted(name for name in set().union(*(step.variables for step in steps))
-                             if len({step.variables.get(name) for step in steps}) > 1)
+        self._state = set(self._first.changed_by_apply)
         """The variables that commands change.  Others, such as a path, may differ."""
+        self._bookkeeping = _changing(self._first.runs[0]) - self._state
+        """The variables that only snapshot() or digest() changes."""
 
     def findings(self) -> Iterator[list[_Finding]]:
         """Each stage assumes that those before it have found nothing."""
@@ -140,7 +149,7 @@ class _Check:
                 "replay/", [sys.executable, "-c", _SCRIPT, *path, top / "order"],
                 {**os.environ, "PYTHONHASHSEED": str(hash_seed), "TMPDIR": str(top),
                  "COROSYNC_INSTANCE": self._sandbox.name},      # No daemon has this name.
-                stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+                cwd=order.directory, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         try:
             status = process.wait(self._timeout)
         except subprocess.TimeoutExpired:
@@ -164,7 +173,7 @@ class _Check:
 
     def _step_compare(self, one: Step, other: Step) -> tuple[str, str] | None:
         """Snapshots of equal states may differ, so they are the last resort."""
-        for name in self._state:
+        for name in sorted(self._state):
             values = [step.variables.get(name, "<missing>") for step in (one, other)]
             if values[0] != values[1]:
                 return "variable", f"`{name}` differs{{}}:{_excerpts(*values)}"
@@ -178,6 +187,7 @@ class _Check:
 
     def _compare(self, one: dict[int, Step], other: dict[int, Step],
                  when: str) -> _Difference | None:
+        self._state |= (_changing(one) | _changing(other)) - self._bookkeeping
         for position in sorted(one.keys() & other.keys()):
             if (found := self._step_compare(one[position], other[position])) is not None:
                 return _Difference(position, found[0], found[1].replace("{}", f" {when}", 1))
@@ -283,7 +293,8 @@ def check_replay(program: ModuleType | Callable[..., object], commands: Iterable
     """Raise `ReplayError` unless all replicas of the program would have the same state.
 
     `program` is a module with `apply`, `snapshot`, `restore` and perhaps `digest`, or a class or
-    function that returns such an object.  If it needs an argument, it gets an empty directory.
+    function that returns such an object.  It runs in an empty directory, and gets the path of that
+    if it needs an argument.
 
     Fresh processes apply the commands, with other clocks and hash seeds.  Others restore one of
     `restores` snapshots, and apply the rest.  After each command, the result, the digest and the

@@ -26,8 +26,8 @@ from pathlib import Path
 from types import FrameType, ModuleType
 from typing import Any, NamedTuple
 
-from ._faults import async_refuse
-from ._program import to_bytes
+from ._faults import async_refuse, deferred_refuse
+from ._snapshots import _file_write, _result_bytes
 from ._testing_state import Describer, is_library, variables_of
 
 _BLOCKED_TIME = 0.5     # after which a pinned view is released, in case `apply` waits for it
@@ -57,6 +57,7 @@ class Order(NamedTuple):
     ignored: frozenset[str]
     starts: tuple[Start, ...] = (Start(),)
     kept: frozenset[int] = frozenset()      # the positions whose snapshots are returned
+    watches: bool = False       # The variables are also read directly after each command.
     pins: bool = False      # Each pinned view is also read after the next command.
     traced: int | None = None       # the number of the command whose calls are recorded
     clock_shift: int = 0
@@ -79,6 +80,7 @@ class Report:
         self.snapshots: dict[int, bytes] = {}
         self.late_snapshots: dict[int, bytes] = {}      # They differ from the immediate ones.
         self.late_digests: list[int] = []
+        self.changed_by_apply: set[str] = set()
         self.calls: list[str] = []
         self.has_views = False
         self.digest_is_pickle = False
@@ -185,15 +187,15 @@ def _calls_record(calls: list[str]) -> Iterator[None]:
 
 def _snapshot_finish(view: Any) -> bytes:
     if not callable(view):
-        return to_bytes(view, "the result of snapshot()")
-    with tempfile.NamedTemporaryFile() as made, open(made.name, "wb") as file:
-        view(file)
-        file.close()
-        return made.read()
+        return _result_bytes("snapshot", view)
+    with tempfile.TemporaryFile(buffering=0) as file:
+        _file_write(view, file.fileno())
+        file.seek(0)
+        return file.read()
 
 
 def _digest_finish(view: Any) -> bytes:
-    return to_bytes(view() if callable(view) else view, "the result of digest()")
+    return _result_bytes("digest", view() if callable(view) else view)
 
 
 def _checksum(data: bytes) -> str:
@@ -213,11 +215,15 @@ class _Runner:
         self._report.runs.append(steps)
         if start.snapshot is not None:
             self._report.activity = "restore()"
-            async_refuse("restore", self._program.restore(start.snapshot))
+            deferred_refuse("restore", self._program.restore(start.snapshot))
         steps[start.position] = self._observe(start.position, None)
         for number in range(start.position + 1, len(self._order.commands) + 1):
             with self._views_pinned(number - 1, steps[number - 1]):
                 result = self._apply(number)
+            if self._order.watches:
+                after = variables_of(self._program, self._order.ignored)
+                self._report.changed_by_apply.update(
+                    name for name, _ in steps[number - 1].variables.items() ^ after.items())
             steps[number] = self._observe(number, result)
 
     def _apply(self, number: int) -> str:

@@ -57,6 +57,7 @@ for name in $(cd "$top/lib" && ls -- */*.pc.in | sed 's|.*/||; s/.pc.in$//') cor
 	    [ "$(pkg-config --variable=includedir "$name")" = "$top/include" ] ||
 		echo "pkg-config finds another $name"
 done
+python3 -B -c 'from corosync.testing import Cluster; Cluster(1).close()' || echo "no test cluster"
 ! command -v cmake >&2 || { cmake -B made . && cmake --build made; } >&2 || echo "CMake fails"
 END
 cat > "$work/wanted.first" << END

@@ -81,6 +81,7 @@ class Unusual:
         self.lock, self.directory, self.started = threading.Lock(), directory, time.time()
         self.state: dict[str, Any] = {"id": uuid.uuid4(), "words": set(), "random": random.Random()}
         self.state["cycle"] = self.state
+        self.snapshots = 0
 
     def apply(self, data: bytes) -> object:
         logging.getLogger("unusual").warning("applying %r", data)
@@ -89,10 +90,23 @@ class Unusual:
         return self.state["random"].random(), set(self.state["words"]), object()
 
     def snapshot(self) -> bytes:
+        self.snapshots += 1
         return gzip.compress(pickle.dumps(self.state))
 
     def restore(self, data: bytes) -> None:
         self.state = pickle.loads(gzip.decompress(data))
+
+
+class Leaps(Words):
+    """The variable changes only in a process with another clock."""
+
+    def __init__(self, year: int) -> None:
+        super().__init__()
+        self.year, self.is_late = year, False
+
+    def apply(self, data: bytes) -> object:
+        self.is_late = datetime.date.today().year > self.year
+        return super().apply(data)
 
 
 class Omits(Words):
@@ -153,11 +167,11 @@ class Hangs(Words):
 
 
 class InFile:
-    """No variable has the state."""
+    """No variable has the state.  Each process must get a new working directory."""
 
-    def __init__(self, source: str, directory: Path) -> None:
-        self.source, self.path = source, directory / "state"
-        self.path.touch()
+    def __init__(self, source: str) -> None:
+        self.source, self.path = source, Path("state")
+        self.path.touch(exist_ok=False)
 
     def apply(self, data: bytes) -> None:
         added = str(SOURCES[self.source][0]()).encode() if self.source else data
@@ -237,6 +251,9 @@ class ReplayTest(unittest.TestCase):
             with self.subTest(source, seed=SEED):
                 self.finds(partial(Impure, source, in_result), number,
                            f"^command {number}, b'bad': .*Likely cause: .*{pattern}", commands)
+
+    def test_variable_that_the_first_process_does_not_change(self) -> None:
+        self.finds(partial(Leaps, datetime.date.today().year), 1, "`self.is_late` differs.*today")
 
     def test_state_in_a_file(self) -> None:
         self.finds(partial(InFile, "uuid"), 1, "the snapshot differs.*uuid4")
