@@ -216,7 +216,7 @@ replicas_start()	# COUNT
 	for i in $(seq "$1"); do
 		in_machine "$i" systemd-run --quiet --collect --unit replica \
 		    -p PartOf=corosync.service -p "StandardOutput=file:$work/n$i/replica" \
-		    "$(program test/replica/worker)" -q -c "$1" || return
+		    "$(program test/replica/worker)" -q -E -c "$1" || return
 	done
 	for i in $(seq "$1"); do
 		comes replica_is_ready "$i" || return

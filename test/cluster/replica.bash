@@ -131,6 +131,9 @@ workers_roll()		# ROUNDS
 groups_start()		# GROUPS SIZE
 {
 	local w
+	for ((w = 0; w < $1; w++)); do
+		name_forget "group$w"
+	done
 	for ((w = 0; w < $1 * $2; w++)); do
 		LD_LIBRARY_PATH=${libraries:-$LD_LIBRARY_PATH} \
 		    worker_start $((w + 1)) $((w % node_count + 1)) -q -n "group$((w / $2))"
