@@ -94,7 +94,11 @@ class Group:
         return None
 
     def has_lost_state(self, before: Group) -> bool:
-        return bool(self.report.get("lost")) and self.report["history"] != before.report["history"]
+        if self.report.get("history") == before.report["history"]:
+            return False
+        # Replicas in memory that have all closed begin again without a report of the loss.
+        has_begun_again = bool(self.ready) and not before.report["durable"]
+        return has_begun_again or bool(self.report.get("lost"))
 
     def has_given_up(self, before: Group) -> bool:
         return self.has_lost_state(before) or not self.nodes_in("STOPPED").isdisjoint(
