@@ -179,7 +179,7 @@ mutant 6 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
 mutant 1 "a start forgets that commands may have been applied" "skip" durable \
-    '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
+    '? hello.annex.doubt : from->log.end' '? hello.annex.doubt : 0'
 REPLICA_MISTAKE=skip-rolled-back
 mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \
     'doubt && !force' 'false'
@@ -197,7 +197,7 @@ mutant 2 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect 
 mutant 2 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 REPLICA_MISTAKE=missing
-mutant 63 "replicas start empty in spite of wait_if_lost" "loss" hello \
+mutant 318 "replicas start empty in spite of wait_if_lost" "loss" hello \
     'core->settings.waits_if_lost && may_be_lost' 'false'
 REPLICA_MISTAKE=old-history
 mutant 1 "an empty replica ignores the history of its node" "loss" node_history \
@@ -255,16 +255,16 @@ mutant 24 "the end of one replica makes a restart necessary" "progress" election
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
 export REPLICA_ENDING=yes
-mutant 1 "an end covers each history" "ending" node_history \
+mutant 6 "an end covers each history" "ending" node_history \
     'records_match(record, core->ended)' 'core->ended != 0'
-mutant 1 "each replica that closes alone ends the history" "ending" node_history \
+mutant 6 "each replica that closes alone ends the history" "ending" node_history \
     ' && is_only_voter' ''
-mutant 1 "a history ends although a new replica waits for it" "ending" node_history \
+mutant 6 "a history ends although a new replica waits for it" "ending" node_history \
     'core->close.is_last && ' ''
-mutant 1 "an end that arrives late has no effect" "ending" node_history \
+mutant 6 "an end that arrives late has no effect" "ending" node_history \
     'core->witness = false;' 'return;'
 unset REPLICA_ENDING
-mutant 1 "replica_finalize() releases the lease" "one leader" lease \
+mutant 136 "replica_finalize() releases the lease" "one leader" lease \
     'assert(core->close.state != CLOSE_NONE && core->lease.until_ns == 0);' \
     'core->lease.given_ns = 0;'
 lost="one order|once|sender's order|nodes"
