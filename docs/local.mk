@@ -4,6 +4,7 @@
 nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md HACKING.md \
 	docs/README.md \
 	docs/availability.svg \
+	docs/both-partitions.md \
 	docs/changing-a-cluster.md \
 	docs/concepts.md \
 	docs/deploying.md \
@@ -46,6 +47,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md H
 	docs/tutorial.md \
 	docs/witness.md \
 	examples/broker/README.md \
+	examples/ledger/README.md \
 	examples/savings/README.md \
 	exec/engines/votequorum/PROTOCOL.md \
 	exec/totem/BYPASS.md \

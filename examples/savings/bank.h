@@ -7,7 +7,7 @@
  * A transaction has a unique id, never changes, and is never removed.  So the books are a set that
  * only grows.  Balances and digests are computed from this set alone, and replicas with the same
  * set show the same.  Two sets are merged by adding the missing transactions, in any sequence and
- * even twice.  docs/replicated-program.md explains why that matters.
+ * even twice.  docs/both-partitions.md explains why that matters.
  *
  * Invariants:
  *   B1  accounts are sorted by name, entries of an account by (order, id); no key occurs twice.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Reconciliation: members with different books get equal ones.  docs/replicated-program.md explains
+ * Reconciliation: members with different books get equal ones.  docs/both-partitions.md explains
  * the method.
  *
  * Each step begins when a certain message is delivered, so it is at the same place in the order for

@@ -5,7 +5,7 @@
  * transaction in the books was asked for with these values, and is there once.  If a customer was
  * told that a transaction is done, it is in the books as long as a replica lives that had it then.
  * Refused transactions are in no books.  A balance is the sum of the transactions.  It can be below
- * zero only after a merge of different books (docs/replicated-program.md).
+ * zero only after a merge of different books (docs/both-partitions.md).
  */
 #include <inttypes.h>
 #include <stdlib.h>
