@@ -17,6 +17,7 @@
 
 #define DATABASE "ledger.db"
 #define COPY "copy.db"
+#define DIGEST_BYTES 16
 
 /* In WAL mode, a reader keeps its state and does not block the writer. */
 static const char schema[] =
@@ -185,9 +186,12 @@ row_hash(void *context, int count, char **values, char **names)
 	uint64_t hash = *(uint64_t *) context;
 
 	(void) names;
-	for (int i = 0; i < count; i++)
-		for (size_t at = 0, len = strlen(values[i]); at <= len; at++)
-			hash = (hash ^ (unsigned char) values[i][at]) * 0x100000001b3;
+	for (int i = 0; i < count; i++) {
+		const char *text = values[i] != NULL ? values[i] : "NULL";
+
+		for (size_t at = 0, len = strlen(text); at <= len; at++)
+			hash = (hash ^ (unsigned char) text[at]) * 0x100000001b3;
+	}
 	*(uint64_t *) context = hash;
 	return 0;
 }
@@ -202,7 +206,7 @@ view_digest(void *view, void *digest)
 	if (sqlite3_exec(view, "SELECT name, balance FROM accounts ORDER BY name;"
 	    "SELECT id, account, amount, retries, memo FROM deposits ORDER BY id",
 	    row_hash, &hash, NULL) == SQLITE_OK)
-		len = sprintf(digest, "%016llx", (unsigned long long) hash);
+		len = snprintf(digest, DIGEST_BYTES + 1, "%016llx", (unsigned long long) hash);
 	view_release(view);
 	return len;
 }

@@ -32,7 +32,7 @@ struct request {
 	struct sockaddr_un client;
 	socklen_t client_len;
 	char account[65];	/* whose balance is wanted; empty for a deposit */
-	char answer[64];
+	bool is_new;		/* the result of a deposit */
 };
 
 static replica_handle_t replica;
@@ -61,6 +61,16 @@ request_end(struct request *request, const char *answer)
 	free(request);
 }
 
+static void
+balance_send(struct request *request)
+{
+	const int64_t balance = database_balance(request->account);
+	char answer[32];
+
+	snprintf(answer, sizeof answer, "ok %" PRId64, balance);
+	request_end(request, balance >= 0 ? answer : "error: the database has failed");
+}
+
 /* --- the callbacks --- */
 
 /* An error must stop this replica, because the others have made the deposit. */
@@ -79,7 +89,7 @@ on_apply(void *context, const void *data, size_t len, void *pending)
 	if (is_new < 0)
 		return -1;
 	if (request != NULL)
-		strcpy(request->answer, is_new ? "ok" : "ok, it was made before");
+		request->is_new = is_new != 0;
 	return 0;
 }
 
@@ -120,14 +130,14 @@ static void
 on_done(void *context, void *pending, replica_outcome_t outcome)
 {
 	struct request *request = pending;
-	int64_t balance;
 
 	(void) context;
 	if (outcome != REPLICA_APPLIED)
-		strcpy(request->answer, "error: no majority has answered; repeat the request");
-	else if (request->account[0] != '\0' && (balance = database_balance(request->account)) >= 0)
-		sprintf(request->answer, "ok %" PRId64, balance);
-	request_end(request, request->answer);
+		request_end(request, "error: no majority has answered; repeat the request");
+	else if (request->account[0] != '\0')
+		balance_send(request);
+	else
+		request_end(request, request->is_new ? "ok" : "ok, it was made before");
 }
 
 static void
@@ -151,9 +161,7 @@ request_take(void)
 
 	if (request == NULL)
 		err(1, "malloc");
-	*request = (struct request) {
-		.client_len = sizeof request->client, .answer = "error: the database has failed"
-	};
+	*request = (struct request) { .client_len = sizeof request->client };
 	len = recvfrom(listener, text, TEXT_BYTES_MAX, MSG_DONTWAIT | MSG_TRUNC,
 	    (struct sockaddr *) &request->client, &request->client_len);
 	if (len > TEXT_BYTES_MAX)

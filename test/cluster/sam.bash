@@ -5,7 +5,7 @@
 # has a name, and writes to the file of that name in $work.
 # shellcheck shell=bash disable=SC2034,SC2154
 declare -A supervisor
-restart=2 quorum_quit=9 quorum_restart=10 quorum_restart_cmap=26
+restart=2 restart_cmap=18 quorum_quit=9 quorum_restart=10 quorum_restart_cmap=26
 
 pair_prepare()
 {
