@@ -280,10 +280,10 @@ answer_give(struct server *server, struct connection *c, const struct answer *an
 		print_short(out, replica_bank(server->replica), tx);
 		break;
 	case RESULT_NOTHING:
-		(void) fputs("nothing was done: the executive went away\n", out);
+		(void) fputs("nothing was done: the daemon went away\n", out);
 		break;
 	case RESULT_UNKNOWN:
-		(void) fputs("outcome unknown: the executive went away; look in the history "
+		(void) fputs("outcome unknown: the daemon went away; look in the history "
 		    "for id ", out);
 		print_id(out, &tx->id);
 		(void) fputc('\n', out);

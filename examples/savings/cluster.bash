@@ -197,7 +197,7 @@ log_show()
 {
 	local i
 	for i in $nodes; do
-		say "--- node $i: the executive's last lines, then its replica's"
+		say "--- node $i: the daemon's last lines, then its replica's"
 		tail -n 8 "$work/n$i/daemon.log"
 		tail -n 4 "$work/n$i/savings.log"
 	done >&2

@@ -22,7 +22,7 @@ static const char usage_text[] =
     "       savings history ACCOUNT            its transactions, in order\n"
     "       savings digest                     equal on replicas with equal books\n"
     "       savings status                     this replica and its group\n"
-    "COROSYNC_INSTANCE chooses the replica, as it chooses the executive.\n"
+    "COROSYNC_INSTANCE chooses the replica, as it chooses the daemon.\n"
     "Exit status: 0 done, 1 refused or not done, 2 usage, 3 no replica, 4 outcome unknown.\n";
 
 int

@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define RETRY_MS 20		/* the executive isn't there yet, or takes no more just now */
+#define RETRY_MS 20		/* the daemon isn't there yet, or takes no more just now */
 
 static volatile sig_atomic_t end_wanted;
 
@@ -192,7 +192,7 @@ group_connect(struct server *server)
 	say("executive: connected, we are %u/%u", node, server->self.pid);
 }
 
-/* Returns whether the executive takes no more just now. */
+/* Returns whether the daemon takes no more just now. */
 static bool
 group_send(struct server *server)
 {

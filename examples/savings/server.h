@@ -75,7 +75,7 @@ bool majority_pays(const struct majority *majority);
 int supervision_begin(void);
 /* The loop works.  Returns how many milliseconds it may wait at most until the next call. */
 int supervision_look(void);
-/* From here on, or no longer, the loop may wait for the executive. */
+/* From here on, or no longer, the loop may wait for the daemon. */
 void supervision_connecting(bool on);
 /* The end of this replica is wanted, so it is not replaced. */
 void supervision_end(void);
