@@ -192,5 +192,6 @@ history_ends()
 	worker_pid=()
 	need "nothing acknowledged was lost, and one replica led at a time" history_holds
 	rm "$work/history" "$work"/w?
-	name_forget "${name:-test}"
+	name_forget test
+	[ -z "${name-}" ] || name_forget "$name"
 }
