@@ -119,8 +119,8 @@ program_fault_make(struct process *p)
 	} else if (run.closes && process_may_close(p)) {
 		trace(p, "The program closes.");
 		core_close(&p->core, NEVER, clock_of(p));
-		/* After replica_finalize(), the program leads on until its lease ends. */
-		if (run.number % 3 == 0 && !p->is_released)
+		/* After replica_finalize(), a leader goes on until its lease ends. */
+		if (run.number % 3 == 0 && !p->is_released && p->lead != LEAD_NONE)
 			core_notice_cancel(&p->core);
 		else
 			lead_give_up(p, run.number % 2 == 0);

@@ -173,9 +173,9 @@ mutant - "a restart takes an outvoted state" "an outvoted survivor" election \
     'verdict->is_outvoted && is_guarded' 'false'
 
 driver=mistakes
-mutant 12 "logs of one history are not compared" "fork|silence|advice" lineage \
+mutant 9 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant 6 "the younger history wins" "majority" election \
+mutant 5 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
 mutant 1 "a start forgets that commands may have been applied" "skip" durable \
@@ -233,7 +233,7 @@ mutant 1 "a transfer ignores its window" "transfer" offer \
     ' || needed > asker->pace.window' ''
 mutant 1 "the window of a transfer ignores the delay" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' 'NEVER'
-mutant 7 "the window of a transfer does not grow" "transfer" pace \
+mutant 5 "the window of a transfer does not grow" "transfer" pace \
     'most(window, pace->flight_bytes * target_ns / trip_ns)' '0'
 REPLICA_MISTAKE=idle-hang
 mutant 1 "an idle leader is not watched" "hang" health \
@@ -241,7 +241,7 @@ mutant 1 "an idle leader is not watched" "hang" health \
 unset REPLICA_MISTAKE
 mutant 17 "a restore waits for all replicas" "restore" view \
     '(view->lineage.restored != 0 &&' '(false &&'
-mutant 106 "new directories begin as LOST without the last node" "loss" election \
+mutant 103 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
 mutant 19 "a restart goes on from the first answer" "loss" election \
@@ -250,7 +250,7 @@ mutant 19 "a restart goes on from the first answer" "loss" election \
 
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
-mutant 24 "the end of one replica makes a restart necessary" "progress" election \
+mutant 21 "the end of one replica makes a restart necessary" "progress" election \
     'voters_are_quorum(voters, weight, voters_win_tie(voters, has_state))' \
     'weight == voters_total(voters)'
 unset REPLICA_LOSES
@@ -272,7 +272,7 @@ mutant 2 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
 mutant 122 "half of the voters are a quorum" "$lost|one leader|terms|progress" voters \
     'return 2 * weight > voters_total' 'return 2 * weight >= voters_total'
-mutant 12 "a majority of empty replicas starts" "$lost" election \
+mutant 242 "a majority of empty replicas starts" "$lost" election \
     'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
 mutant 4 "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
@@ -321,7 +321,7 @@ REPLICA_LARGE=no
 export REPLICA_SLOW=yes
 mutant 1 "only bytes limit the backlog" "backlog" backlog \
     'if (backlog->ahead >= backlog->window) {' 'if (false) {'
-mutant 6 "a slow sender waits for its own program" "service" backlog \
+mutant 12 "a slow sender waits for its own program" "service" backlog \
     'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
 mutant 1 "a slow majority counts as behind" "harm" backlog \
     'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
@@ -344,11 +344,11 @@ mutant 3 "a copy decides a dispute" "one order" fetch \
     '!snapshot_is_first(&core->view, snapshot)' 'false'
 mutant 10 "a directory forgets that its state is unconfirmed" "one order" durable \
     'hello_has(&hello, HELLO_UNCONFIRMED)' 'false'
-mutant 12 "a copy is confirmed without the absent voters" "one order" check \
+mutant 16 "a copy is confirmed without the absent voters" "one order" check \
     'most(voters->count, core->member_count)' 'core->member_count'
 mutant 3 "a copy is never confirmed" "dispute" check \
     'core->is_unconfirmed = core->check.disputed' 'core->check.disputed'
-mutant 142 "a donor keeps no more entries during a dispute" "one order" core \
+mutant 27 "a donor keeps no more entries during a dispute" "one order" core \
     'core->is_undecided ? core->settings.dispute_keep_bytes : 0' '0'
 mutant 3 "a directory forgets that its replica was outvoted" "outvoted" durable \
     'hello_has(&hello, HELLO_OUTVOTED)' 'false'
@@ -361,44 +361,44 @@ unset REPLICA_DISPUTE
 export REPLICA_ABSENCE=yes
 mutant 24 "a snapshot replaces one side of a dispute" "dispute" fetch \
     '!check_admits_snapshot(core)' 'false'
-mutant 91 "a directory forgets a dispute" "dispute" durable \
+mutant 4 "a directory forgets a dispute" "dispute" durable \
     'hello_has(&hello, HELLO_UNDECIDED)' 'false'
 unset REPLICA_ABSENCE
 mutant 1 "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
 mutant 7 "a replica acknowledges before the sync" "$lost" durable \
     'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
-mutant 7 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
+mutant 3 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
     'return files->sync(files->context, nullptr);' 'return 0;'
-mutant 5 "a restart forgets the promises to the leader" "one leader" durable \
+mutant 6 "a restart forgets the promises to the leader" "one leader" durable \
     'disk->owes = true;' ''
-mutant 1 "a directory says that each process has released" "one leader" hello \
+mutant 3 "a directory says that each process has released" "one leader" hello \
     'lease_has_ended(core) ?' 'true ?'
-mutant 48 "a promise to the last process lets the next one lead" "one leader" promises \
+mutant 19 "a promise to the last process lets the next one lead" "one leader" promises \
     'is_for_last_process ? NOBODY : holder' 'holder'
-mutant 48 "the promises of a crashed leader are outdated" "one leader" promises \
+mutant 292 "the promises of a crashed leader are outdated" "one leader" promises \
     ' && !(is_named && may_release)' ''
-mutant 1 "the promises of an equal log are outdated" "one leader" promises \
+mutant 2 "the promises of an equal log are outdated" "one leader" promises \
     'log_term < source' 'log_term <= source'
 export REPLICA_TRIAL=4
 mutant 4 "a restarted leader releases its last process" "one leader" hello \
     ' && !core->disk.may_have_led' ''
 mutant 3 "a directory forgets the holder" "handover" hello \
     'HELLO_BOUNDS | (' '('
-mutant 6 "a directory forgets the release" "handover" durable \
+mutant 4 "a directory forgets the release" "handover" durable \
     'HELLO_BOUNDS) || !hello_has(hello, HELLO_RELEASES)' 'HELLO_BOUNDS) || true'
-mutant 15 "outdated promises are inherited" "handover" promises \
+mutant 3 "outdated promises are inherited" "handover" promises \
     'return is_regular &&' 'return false &&'
-mutant 15 "an earlier holder loses its name" "handover" promises \
+mutant 12 "an earlier holder loses its name" "handover" promises \
     'if (lease->former_ns <= now_ns)' 'if (true)'
-mutant 36 "a holder that closes gets promises" "handover" lease \
+mutant 40 "a holder that closes gets promises" "handover" lease \
     'lease->is_idle = lease->vacant' 'lease->is_idle = false'
 REPLICA_TRIAL=3
 mutant 3 "the leader is the first donor" "slow state" fetch \
     'leader != nullptr && others_were_tried' 'leader != nullptr'
-mutant 148 "a donor that was given up is never asked again" "slow state" fetch \
+mutant 43 "a donor that was given up is never asked again" "slow state" fetch \
     '	donor_switch(core, now_ns);' ''
-mutant 148 "the next donor begins before its asker has switched" "slow state" offer \
+mutant 96 "the next donor begins before its asker has switched" "slow state" offer \
     ' && !health_askers_may_switch(core, now_ns)' ''
 unset REPLICA_TRIAL
 export REPLICA_SLOW_STATE=yes
@@ -415,7 +415,7 @@ mutant 1712 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
 mutant 77 "the voters change without the old ones" "$lost|one leader|terms" election \
     '!verdict->founds || (election_is_swift' '(election_is_swift'
-mutant 18 "the leader leads a little longer than its lease" "one leader" lease \
+mutant 10 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 driver=mistakes seed_count=100
 mutant 1 "the simulator never makes a program immune" "coverage" crashes \
