@@ -80,6 +80,9 @@ replicas_rest(void)
 		step();
 	EACH(p) {
 		p->core.disk.damaged = p->core.restart_ignored = false;
+		for (unsigned int number = 1; number <= STORE_KEPT_MAX; number++)
+			simdisk_unlink(&p->disk, kept_name(number));
+		p->store.kept_number = p->core.disk.kept_number = 0;
 		all &= p->alive && p->core.view.votes;
 	}
 	return all;
