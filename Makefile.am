@@ -44,6 +44,8 @@ include exec/lastword/local.mk
 include exec/address/local.mk
 include exec/stats/local.mk
 include exec/services/local.mk
+include exec/state/local.mk
+include exec/observer/local.mk
 include exec/ring/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk

@@ -98,10 +98,12 @@ function layers_define(    parts)
 	may["exec/address"] = parts " exec/config exec/net exec/log"
 	may["exec/stats"] = parts " exec/config exec/totem exec/net exec/ipc exec/log exec/store"
 	may["exec/services"] = may["exec/stats"] " exec/address exec/stats"
+	may["exec/state"] = parts " exec/totem exec/log exec/stats"
+	may["exec/observer"] = may["exec/state"] " exec/net exec/state/silences_file.h"
 	may["exec/ring"] = parts " exec/totem exec/net exec/log exec/lastword exec/stats" \
-	    " exec/services"
+	    " exec/services exec/state exec/observer"
 	may["exec/daemon"] = may["exec/services"] " exec/services exec/lastword exec/ring" \
-	    " exec/crypto"
+	    " exec/crypto exec/state exec/observer"
 	may["exec/engines/*"] = "system public corosync/engine corosync/ipc exec/base"
 	may["lib/*"] = "system public corosync/ipc lib/client"
 	may["lib/confdb"] = may["lib/*"] " lib/cmap/cmap_calls.h"

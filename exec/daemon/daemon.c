@@ -28,7 +28,7 @@
 #include "exec/log/recorder.h"
 #include "exec/daemon/reload.h"
 #include "exec/ring/shell.h"
-#include "exec/ring/silences_file.h"
+#include "exec/state/silences_file.h"
 #include "exec/address/start.h"
 #include "exec/os/work.h"
 #include "exec/store/store.h"

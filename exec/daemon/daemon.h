@@ -16,7 +16,7 @@
 #include "exec/daemon/key_file.h"
 #include "exec/daemon/options.h"
 #include "exec/daemon/process.h"
-#include "exec/ring/promises.h"
+#include "exec/state/promises.h"
 #include "exec/ring/shell.h"
 
 struct daemon {

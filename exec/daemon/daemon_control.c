@@ -57,10 +57,10 @@ void
 daemon_on_engine_log(void *host, const char *subsystem, int priority, const char *text)
 {
 	const struct daemon *d = host;
-	char line[SHELL_LINE_BYTES];
+	char line[OBSERVER_LINE_BYTES];
 
 	if (d->shell != nullptr && strncmp(text, "Node ", 5) == 0) {
-		shell_text_named(d->shell, text, strcspn(text, ":"), line);
+		observer_text_named(shell_observer(d->shell), text, strcspn(text, ":"), line);
 		text = line;
 	}
 	daemon_on_log(host, subsystem, priority, text);

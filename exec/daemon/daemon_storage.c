@@ -11,8 +11,9 @@
 #include "exec/daemon/daemon.h"
 #include "exec/log/log.h"
 #include "exec/ring/shell.h"
-#include "exec/ring/silences_file.h"
-#include "exec/ring/state.h"
+#include "exec/state/silences_file.h"
+#include "exec/state/state.h"
+#include "exec/state/storage.h"
 
 /* How numbers stay unique without what the disk should know. */
 #define FROM_CLOCK	"Ring numbers continue from the system clock, so none is used twice."
@@ -27,7 +28,7 @@ daemon_on_storage(void *host, int error)
 		    " for more than %u s: the disk is slow or hangs.  Meanwhile this "
 		    "node cannot join a new ring, and nodes that start may have to wait.",
 		    d->instance.state_dir,
-		    (unsigned int) (SHELL_STORAGE_SLOW_NS / 1000000000));
+		    (unsigned int) (STORAGE_SLOW_NS / 1000000000));
 	else if (error == -ETIME)
 		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The write of the ring number to %s has timed "
 		    "out: the disk is slow or hangs.  This node joins new rings without waiting "
@@ -46,7 +47,7 @@ daemon_state_begin(struct daemon *d)
 {
 	struct state_found found;
 	const char *dir = d->instance.state_dir;
-	int r = shell_storage_open(dir), error;
+	int r = storage_open(dir), error;
 
 	if (r < 0)
 		return r;

@@ -463,3 +463,17 @@ links_set(struct links *links, uint32_t link, const struct net_config *config)
 	links_peers_renew(links);
 	return r;
 }
+
+uint32_t
+links_peer_at(const struct links *links, const struct net_address *address)
+{
+	uint32_t ids[NET_PEERS_MAX];
+	const size_t count = links_peer_ids(links, ids);
+	struct net_address known;
+
+	for (size_t i = 0; i < count * NET_LINKS_MAX; i++)
+		if (links_peer_address_on(links, i % NET_LINKS_MAX, ids[i / NET_LINKS_MAX], &known)
+		    && net_address_equal(&known, address))
+			return ids[i / NET_LINKS_MAX];
+	return 0;
+}

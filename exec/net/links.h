@@ -67,6 +67,8 @@ int links_peer_set(struct links *links, uint32_t link, const struct net_peer *pe
 /* The same with the local end (L5). */
 int links_path_set(struct links *links, uint32_t link, uint32_t node_id,
     const struct net_path *path);
+/* The peer that has this address on any link; 0: none. */
+uint32_t links_peer_at(const struct links *links, const struct net_address *address);
 void links_peer_remove(struct links *links, uint32_t node_id);
 /* Returns their number. */
 size_t links_peer_ids(const struct links *links, uint32_t ret_ids[NET_PEERS_MAX]);

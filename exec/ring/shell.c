@@ -5,7 +5,6 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/timerfd.h>
-#include <syslog.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -15,8 +14,9 @@
 #include "exec/services/engines.h"
 #include "exec/os/memory.h"
 #include "exec/log/recorder.h"
-#include "exec/ring/promises.h"
 #include "exec/ring/shell_internal.h"
+#include "exec/state/promises.h"
+#include "exec/state/storage.h"
 
 #define RECEIVE_BUDGET		256u	/* datagrams between two settlements */
 #define RECEIVE_ROUNDS_MAX	8	/* then clients get their turn */
@@ -71,20 +71,28 @@ frame_send(struct shell *shell, const struct totem_output *output)
 		shell_follow_seek(shell, &frame);
 }
 
+/* This may take only a few nanoseconds, so the observer hears only of each frame. */
 static void
-paused(struct shell *shell, uint64_t late_ns)
+delivery_count(struct shell *shell, const struct totem_output *output)
 {
-	shell_lists_paused(shell);
-	if (shell->engines != nullptr)
-		engines_paused(shell->engines, late_ns);
+	struct observer_delivery *delivery = &shell->delivery;
+
+	if (delivery->messages == 0)
+		delivery->from = output->seq;
+	if (delivery->messages == 0 || delivery->to != output->seq) {
+		delivery->to = output->seq;
+		observer_frame(shell->observer, output);
+	}
+	delivery->messages++;
+	delivery->bytes += output->len;
 }
 
 static void
 deliver(struct shell *shell, struct totem_output *output)
 {
-	struct latency *latency = &shell->tally.latency;
+	struct latency *latency = &shell->latency;
 
-	shell_record_deliver(&shell->tally, output);
+	delivery_count(shell, output);
 	if (output->origin == shell->config.totem.node_id && latency_is_due(latency, output->seq))
 		latency_delivered(latency, output->seq, shell_now_ns());
 	if (shell->engines != nullptr)
@@ -107,12 +115,12 @@ carry_out(struct shell *shell, struct totem_output *output)
 		frame_send(shell, output);
 		break;
 	case TOTEM_SEND_SOURCE:
-		if (shell->source != nullptr)
-			net_reply(links_net(shell->links, shell->source_link), shell->source,
-			    output->data, output->len);
+		if (shell->source.address != nullptr)
+			net_reply(links_net(shell->links, shell->source.link),
+			    shell->source.address, output->data, output->len);
 		break;
 	case TOTEM_RESERVE:
-		shell_storage_reserve(shell, output->ring_seq);
+		storage_reserve(output->ring_seq);
 		break;
 	case TOTEM_HOLDERS:
 		shell_storage_holders(shell, output->holders);
@@ -121,31 +129,22 @@ carry_out(struct shell *shell, struct totem_output *output)
 		deliver(shell, output);
 		break;
 	case TOTEM_CONFIGURATION:
-		shell_record_configuration(&output->config);
 		if (output->config.kind == TOTEM_REGULAR) {
-			latency_ring_changed(&shell->tally.latency);
+			latency_ring_changed(&shell->latency);
 			shell->has_moved |= shell->has_choices;
 			shell_words_leave(shell);
-			shell_history_configuration(shell, &output->config);
+			shell_nodes_configuration(shell, &output->config);
 		}
-		shell_silences_configuration(&shell->tally.silences, &output->config,
-		    shell_now_ns());
-		shell_lists_configuration(shell, &output->config);
-		shell_alerts_configuration(shell, &output->config);
-		told = shell_log_configuration(shell, &output->config);
-		shell_rules_log(shell);
+		told = observer_configuration(shell->observer, &output->config);
 		if (shell->engines == nullptr)
 			break;
 		engines_quiet(shell->engines, !told);
 		engines_configuration(shell->engines, &output->config);
 		break;
 	case TOTEM_NOTICE:
-		if (output->notice == TOTEM_NOTICE_PAUSED)
-			paused(shell, output->value);
-		shell_record_notice(shell, output);
-		if (!shell_paths_notice(shell, output))
-			shell_log_notice(shell, output);
-		shell_alerts_notice(shell, output);
+		if (output->notice == TOTEM_NOTICE_PAUSED && shell->engines != nullptr)
+			engines_paused(shell->engines, output->value);
+		observer_notice(shell->observer, output, &shell->source);
 		break;
 	}
 }
@@ -173,7 +172,8 @@ shell_drain(struct shell *shell)
 		refusal = shell->refused[--shell->refused_count];
 		totem_refused(shell->totem, shell_now_ns(), refusal.node_id, refusal.link);
 	}
-	shell_record_flush(&shell->tally);
+	observer_drained(shell->observer, &shell->delivery);
+	shell->delivery.messages = shell->delivery.bytes = 0;
 	shell->draining = false;
 }
 
@@ -247,19 +247,15 @@ run(struct shell *shell)
 		shell_nodes_sweep(shell);
 	/* Heartbeats wake the daemon more often than this. */
 	if (end_ns >= shell->look_ns) {
-		shell->look_ns = end_ns + SHELL_LOOK_NS;
+		shell->look_ns = end_ns + OBSERVER_LOOK_NS;
 		recorder_clock(end_ns);
-		shell_lists_turn(shell);
+		observer_look(shell->observer, storage_error() == -EINPROGRESS);
 		shell_nodes_settle(shell);
 		if (shell->engines != nullptr && engines_trim_due(shell->engines))
 			process_memory_trim();
 	}
-	if (end_ns >= shell->health_ns) {
-		shell_health_turn(shell, end_ns);
-		shell_alerts_turn(shell, end_ns);
-	}
 	arm(shell);
-	shell_record_turn(shell, end_ns,
+	observer_turn(shell->observer, end_ns, shell->armed_ns,
 	    shell->engines == nullptr || engines_active(shell->engines));
 }
 
@@ -275,10 +271,10 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	uint32_t sender = 0;
 	enum totem_drop drop;
 
-	shell->source = source;
-	shell->source_link = socket->link;
+	shell->source.address = source;
+	shell->source.link = socket->link;
 	if (may_be_probe && shell_probes_take(shell, data, len)) {
-		shell->source = nullptr;
+		shell->source.address = nullptr;
 		return;
 	}
 	drop = totem_datagram(shell->totem, now_ns, data, len, &sender);
@@ -286,18 +282,14 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	if (stats->data_rx == data_before && sender != 0 && drop != TOTEM_DROP_UNKNOWN_NODE)
 		shell_follow_heard(shell, sender, now_ns);
 	if (stats->data_rx == data_before && drop == TOTEM_ACCEPTED)
-		shell_history_heard(&shell->tally.history, sender, now_ns);
+		observer_heard(shell->observer, sender, now_ns);
 	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
 		shell_drain(shell);
-	shell_log_heard(shell, drop);
 	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != nullptr
 	    && totem_version_differs(data, len))
 		shell->config.stranger(shell->config.host, data, len);
-	if (drop == TOTEM_DROP_MAGIC || drop == TOTEM_DROP_SHORT)
-		shell_sealing_unreadable(shell, source, data, len);
-	if (drop == TOTEM_DROP_UNKNOWN_NODE)
-		shell_lists_unlisted(shell, sender);
-	shell->source = nullptr;
+	observer_datagram(shell->observer, &shell->source, sender, drop, data, len);
+	shell->source.address = nullptr;
 }
 
 /* Must the network be asked again before the daemon sleeps?  While it pauses for clients, the next
@@ -329,9 +321,9 @@ links_receive(struct shell *shell, uint8_t ready)
 		if (net != nullptr)
 			got += net_receive(net, RECEIVE_BUDGET, on_datagram, on_refused, socket);
 		if (stats->data_rx != before) {
-			socket->busy_until_ns = shell->tally.now_ns + BUSY_NS;
+			socket->busy_until_ns = shell->input_ns + BUSY_NS;
 			shell->busy_links |= (uint8_t) (1u << link);
-		} else if (shell->tally.now_ns >= socket->busy_until_ns) {
+		} else if (shell->input_ns >= socket->busy_until_ns) {
 			shell->busy_links &= (uint8_t) ~(1u << link);
 		}
 	}
@@ -491,14 +483,12 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	shell->keys = shell_net_config(shell)->keys;
 	shell->timer_fd = -1;
 	shell->armed_ns = UINT64_MAX;
-	shell->tally.silences.table = config->silences;
-	shell->tally.silences.timing = &shell->config.totem.timing;
-	shell->tally.silences.own_id = config->totem.node_id;
-	shell->config.totem.trace = shell_record_trace;
-	shell->config.totem.trace_host = &shell->tally;
 	shell->config.totem.comes_from = shell_follow_is_source;
 	shell->config.totem.comes_from_host = shell;
+	shell_storage_begin(shell);
 	r = links_new(&shell->links);
+	if (r == 0)
+		r = shell_observer_begin(shell);
 	if (r == 0)
 		r = shell_nodes_set(shell, config->plan);
 	if (r == 0)
@@ -516,6 +506,7 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 		(void) shell_free(shell);
 		return r;
 	}
+	observer_totem_set(shell->observer, shell->totem);
 	*ret_shell = shell;
 	return 0;
 }
@@ -527,8 +518,7 @@ shell_free(struct shell *shell)
 		return nullptr;
 	if (shell->alone_timer != 0)
 		(void) qb_loop_timer_del(shell->config.loop, shell->alone_timer);
-	shell_storage_end(shell);
-	shell_silences_end(&shell->tally.silences, shell_now_ns());
+	storage_end();
 	if (shell->timer_fd >= 0) {
 		(void) qb_loop_poll_del(shell->config.loop, shell->timer_fd);
 		(void) close(shell->timer_fd);
@@ -536,6 +526,7 @@ shell_free(struct shell *shell)
 	shell->totem = totem_free(shell->totem);
 	shell_links_close(shell);
 	shell_nodes_end(shell);
+	shell->observer = observer_free(shell->observer);
 	free(shell);
 	return nullptr;
 }
@@ -546,27 +537,19 @@ shell_engines_set(struct shell *shell, struct engines *engines)
 	shell->engines = engines;
 }
 
-/* This is not an error, because this node may be the first.  But no other line would mention it. */
 static void
 alone_look(void *argument)
 {
 	struct shell *shell = argument;
-	size_t count;
 
 	shell->alone_timer = 0;
-	(void) totem_members(shell->totem, &count);
-	if (count <= 1 && links_stats(shell->links)->rx_group == 0
-	    && shell_net_config(shell)->local.len != 0)
-		shell->config.log(shell->config.host, "TOTEM", LOG_NOTICE, "No other node has been "
-		    "heard by multicast since the start. If other nodes run, the network does not "
-		    "forward multicast (IGMP snooping without a querier, a firewall, another "
-		    "mcastaddr). With transport: udpu no multicast is needed.");
+	observer_multicast_look(shell->observer);
 }
 
 void
 shell_start(struct shell *shell)
 {
-	shell->look_ns = shell_now_ns() + SHELL_LOOK_NS;
+	shell->look_ns = shell_now_ns() + OBSERVER_LOOK_NS;
 	if (shell_net_config(shell)->kind == NET_UDP)
 		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, ALONE_LOOK_NS, shell,
 		    alone_look, &shell->alone_timer);
@@ -586,8 +569,7 @@ shell_timing_change(struct shell *shell, const struct totem_timing *timing,
     unsigned int token_warning_percent)
 {
 	shell->config.totem.timing = *timing;
-	shell->config.late_warning_ns = timing->token_ns * 8 / 10;
 	shell->watch.late_ns = timing->token_ns / 100 * token_warning_percent;
 	(void) totem_reconfigure(shell->totem, shell_now_ns(), timing, nullptr, 0);
-	shell_history_reloaded(shell);
+	observer_reloaded(shell->observer, timing->token_ns * 8 / 10);
 }

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The shell around the ring core (exec/totem/).  It carries out the core's outputs in their order,
- * gives it datagrams, time and evidence from the main loop, and logs changes of the membership.
+ * gives it datagrams, time and evidence from the main loop, and reports its events to the observer.
  */
 #ifndef CORE_SHELL_H
 #define CORE_SHELL_H
@@ -13,11 +13,9 @@
 #include <corosync/util/text.h>
 #include <corosync/util/units.h>
 #include "exec/net/links.h"
+#include "exec/observer/observer.h"
 #include "exec/os/clock.h"
 #include "exec/totem/totem.h"
-
-#define SHELL_STORAGE_SLOW_NS	(2 * SEC_NS)
-#define SHELL_LINE_BYTES	4096u
 
 struct engines;
 struct latency;
@@ -75,8 +73,7 @@ struct shell_config {
 	void (*log)(void *host, const char *subsystem, int priority, const char *text);
 	/* The name of a node in the node list; NULL or "": it has none. */
 	const char *(*name)(void *host, uint32_t node_id);
-	/* Ring numbers could not be stored, or can be stored again (0).  -EINPROGRESS: the disk has
-	 * not answered for SHELL_STORAGE_SLOW_NS.  -ETIME: the ring no longer waits for it. */
+	/* Gets the errors of exec/state/storage.h. */
 	void (*storage)(void *host, int error);
 	/* A node uses another key or cipher, or none.  The datagram may be forged. */
 	void (*stranger)(void *host, const uint8_t *data, size_t len);
@@ -114,9 +111,7 @@ const struct token_watch *shell_tokens(const struct shell *shell);
  * when all clients have had their turn, so that their messages are sent together. */
 void shell_wake(struct shell *shell);
 void shell_turned(struct shell *shell);
-/* Copies a log line, with its name behind each "node ID" of the first `head` bytes. */
-void shell_text_named(const struct shell *shell, const char *text, size_t head,
-    char line[SHELL_LINE_BYTES]);
+const struct observer *shell_observer(const struct shell *shell);
 /* Log all counters. */
 void shell_dump(struct shell *shell);
 /* A reload changes the node list.  May be called while a message is being delivered.  0 or
@@ -147,6 +142,4 @@ void shell_probes_end(struct shell *shell, bool keeps_paths);
 void shell_link_set(struct shell *shell, uint32_t link, const struct shell_link *wanted);
 void shell_link_mode_set(struct shell *shell, enum totem_link_mode mode);
 void shell_link_mtu_set(struct shell *shell, uint32_t link, uint32_t mtu);
-/* Names the state directory, before shell_new().  The string must stay valid.  0 or -errno. */
-int shell_storage_open(const char *dir);
 #endif

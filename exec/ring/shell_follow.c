@@ -16,8 +16,8 @@ is_unicast(const struct shell *shell)
 struct net_path
 shell_follow_source(const struct shell *shell)
 {
-	const struct net *net = links_net(shell->links, shell->source_link);
-	struct net_path path = { .remote = *shell->source };
+	const struct net *net = links_net(shell->links, shell->source.link);
+	struct net_path path = { .remote = *shell->source.address };
 
 	path.local = shell->source_standby != nullptr
 	    ? shell->source_standby->local : *net_local(net);
@@ -30,14 +30,14 @@ source_learn(struct shell *shell, uint32_t sender)
 {
 	struct net_address known = { .len = 0 };
 
-	(void) links_peer_address_on(shell->links, shell->source_link, sender, &known);
-	if (net_address_equal(&known, shell->source) || shell->source_standby != nullptr)
+	(void) links_peer_address_on(shell->links, shell->source.link, sender, &known);
+	if (net_address_equal(&known, shell->source.address) || shell->source_standby != nullptr)
 		return;
-	if (is_unicast(shell) && known.len == shell->source->len)
-		shell_lists_elsewhere(shell, sender, &known);
+	if (is_unicast(shell) && known.len == shell->source.address->len)
+		observer_elsewhere(shell->observer, &shell->source, sender, &known);
 	else
-		(void) shell_nodes_route(shell, sender, shell->source_link,
-		    (struct net_path) { .remote = *shell->source });
+		(void) shell_nodes_route(shell, sender, shell->source.link,
+		    (struct net_path) { .remote = *shell->source.address });
 }
 
 /* A listed node has sent over a path that its set lacks.  That path is learned only where the list
@@ -47,7 +47,7 @@ static void
 path_learn(struct shell *shell, struct shell_listed *node, const struct net_path *path,
     uint64_t now_ns)
 {
-	const uint32_t link = shell->source_link;
+	const uint32_t link = shell->source.link;
 	const bool is_moving = now_ns < shell->moving_until_ns;
 	struct pathset *set = shell_nodes_paths(node, link);
 
@@ -59,13 +59,14 @@ path_learn(struct shell *shell, struct shell_listed *node, const struct net_path
 		    || (used->heard_ns != 0 && now_ns < used->heard_ns + COPY_NS);
 
 		if (!is_moving && !is_copy)
-			shell_lists_elsewhere(shell, node->node_id, &used->path.remote);
+			observer_elsewhere(shell->observer, &shell->source, node->node_id,
+			    &used->path.remote);
 		return;
 	}
 	if ((node->links >> link & 1) == 0) {
 		if (is_moving)
 			return;
-		shell_lists_other_link(shell, node);
+		observer_other_link(shell->observer, &shell->source, node->node_id);
 	}
 	(void) pathset_hear(set, pathset_add(set, path, PATHSET_KEPT), node->member, now_ns);
 	shell->has_choices |= set->count > 1;
@@ -96,7 +97,7 @@ path_hear(struct shell *shell, const struct shell_listed *node, const struct net
 void
 shell_follow_heard(struct shell *shell, uint32_t sender, uint64_t now_ns)
 {
-	struct shell_listed *node = shell_lists_find(shell, sender);
+	struct shell_listed *node = shell_nodes_find(shell, sender);
 	const struct net_path path = shell_follow_source(shell);
 	const bool is_known = node != nullptr && path_hear(shell, node, &path, now_ns);
 
@@ -138,7 +139,7 @@ shell_follow_seek(struct shell *shell, const struct links_frame *frame)
 		return;
 	for (size_t i = 0; i < count; i++) {
 		const struct shell_listed *node = frame->to_count > 0
-		    ? shell_lists_find(shell, frame->to[i]) : &shell->listed[i];
+		    ? shell_nodes_find(shell, frame->to[i]) : &shell->listed[i];
 		const uint8_t links = frame->routes != nullptr ? frame->routes[i] : frame->links;
 
 		if (node == nullptr || links_ignores(shell->links, node->node_id))
@@ -155,23 +156,23 @@ bool
 shell_follow_is_source(void *argument, uint32_t node_id)
 {
 	struct shell *shell = argument;
-	const struct shell_listed *node = shell_lists_find(shell, node_id);
-	const uint32_t link = shell->source_link;
+	const struct shell_listed *node = shell_nodes_find(shell, node_id);
+	const uint32_t link = shell->source.link;
 	const struct pathset *set = node == nullptr || node->member ? nullptr : node->paths[link];
 	struct net_address known;
 
 	for (size_t i = 0; set != nullptr && i < set->count; i++)
-		if (net_address_equal(&set->entry[i].path.remote, shell->source))
+		if (net_address_equal(&set->entry[i].path.remote, shell->source.address))
 			return true;
 	if (links_peer_address_on(shell->links, link, node_id, &known))
-		return net_address_same_host(&known, shell->source);
+		return net_address_same_host(&known, shell->source.address);
 	return node != nullptr && (node->links >> link & 1) != 0 && is_unicast(shell);
 }
 
 bool
 shell_follow_doubts(struct shell *shell, uint32_t node_id, uint32_t link)
 {
-	const struct shell_listed *node = shell_lists_find(shell, node_id);
+	const struct shell_listed *node = shell_nodes_find(shell, node_id);
 	const uint64_t now_ns = shell_now_ns();
 
 	if (now_ns < shell->moving_until_ns)

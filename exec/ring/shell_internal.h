@@ -4,41 +4,18 @@
 #ifndef CORE_SHELL_INTERNAL_H
 #define CORE_SHELL_INTERNAL_H
 #include <corosync/ipc/spin.h>
-#include <corosync/util/text.h>
-#include "exec/base/limiter.h"
-#include "exec/stats/latency.h"
 #include "exec/ring/pathset.h"
 #include "exec/ring/shell.h"
-#include "exec/ring/shell_alerts.h"
-#include "exec/ring/shell_history.h"
-#include "exec/ring/shell_silences.h"
+#include "exec/stats/latency.h"
 #include "exec/stats/token_watch.h"
 
 #define SHELL_REFUSED_MAX	64u
-#define SHELL_STRANGERS_MAX	16u
-#define SHELL_STRANGER_COUNT	5u	/* frames after which a source is believed */
-#define SHELL_UNLISTED_MAX	16u
-#define SHELL_SEALING_MAX	16u
 #define SHELL_PROBE_BYTES	23u	/* without padding */
-/* Between two looks at the node list.  totem_hears() covers a longer time, so no frame is
- * missed. */
-#define SHELL_LOOK_NS		(2 * SEC_NS)
-/* After so many looks the log names nodes that were heard each time and are in no ring with this
- * one, or says that none was heard.  Even a slow ring should have formed by then. */
-#define SHELL_LOOKS		11u
-#define SHELL_NOTICES_MAX	64u	/* kinds and nodes whose lines are limited at a time */
-
-/* A source whose frames name another version of the protocol. */
-struct shell_stranger {
-	struct net_address source;
-	uint32_t count;		/* such frames since the last valid one; 0: free */
-};
 
 /* A node of the node list. */
 struct shell_listed {
 	uint32_t node_id;
 	uint8_t links;		/* as in struct shell_node */
-	uint8_t links_said;	/* the log says that it sends on these other links */
 	bool member;		/* of the last ring */
 	uint64_t heard_ns;	/* its last control frame or probe that no node has relayed */
 	struct pathset *paths[NET_LINKS_MAX];	/* NULL: there are none */
@@ -47,32 +24,6 @@ struct shell_listed {
 		uint8_t kept, moved;
 		uint8_t unicast, multicast;	/* such a probe has arrived */
 	} probed;
-	uint32_t outside_count;	/* looks in a row at which it was heard but was no member */
-};
-
-/* The exclusions and refusals that wait for their log line. */
-struct shell_rules {
-	struct shell_rule {
-		uint32_t node_id;
-		bool is_refusal;
-		struct totem_reason reason;
-	} waiting[2 * TOTEM_NODES_MAX];
-	size_t count;
-	struct limiter refusals[SHELL_NOTICES_MAX];
-};
-
-/* What the flight recorder has not been told yet (shell_record.c), and the latency of messages. */
-struct shell_tally {
-	struct latency latency;
-	uint64_t now_ns;		/* of the last input of totem */
-	uint64_t sent_messages;
-	uint32_t sent_from, sent_to;	/* frames */
-	uint64_t messages, bytes;	/* that were delivered */
-	uint32_t from, to;		/* frames */
-	struct shell_history history;
-	struct shell_silences silences;
-	struct shell_alerts alerts;
-	struct shell_rules rules;
 };
 
 /* The sockets of one link. */
@@ -110,7 +61,10 @@ struct shell_refusal {
 
 struct shell {
 	struct shell_config config;
-	struct shell_tally tally;
+	struct observer *observer;
+	struct observer_delivery delivery;	/* since the last drain */
+	struct latency latency;
+	uint64_t input_ns;		/* of the last input of totem */
 	struct totem *totem;
 	struct links *links;
 	struct shell_socket socket[NET_LINKS_MAX];
@@ -138,22 +92,8 @@ struct shell {
 	bool draining, input_waits;
 	struct shell_refusal refused[SHELL_REFUSED_MAX];	/* for totem_refused() */
 	size_t refused_count;
-	const struct net_address *source;	/* of the datagram being handled */
-	uint32_t source_link;
+	struct observer_source source;
 	const struct shell_standby *source_standby;	/* NULL: it came to the link's socket */
-	/* For the log: */
-	struct totem_member previous[TOTEM_NODES_MAX];	/* of the last regular configuration */
-	size_t previous_count;
-	struct totem_member moved[TOTEM_NODES_MAX];	/* of the transitional configuration */
-	size_t moved_count;
-	bool failure_logged;		/* since the last regular configuration */
-	struct limiter anew;		/* rings of this node alone */
-	struct limiter pauses;		/* in a long series */
-	struct limiter notices[SHELL_NOTICES_MAX];
-	struct shell_stranger strangers[SHELL_STRANGERS_MAX];
-	size_t stranger_next;		/* the place for the next one */
-	bool stranger_seen;		/* the datagram being handled named another version */
-	struct limiter sealing[SHELL_SEALING_MAX];	/* sources that encrypt in another way */
 	struct net_keys keys;		/* of all links */
 	uint64_t keys_ns;		/* when they changed */
 	uint64_t words_session;		/* that seals the last words */
@@ -162,16 +102,9 @@ struct shell {
 	bool has_choices;	/* a listed node may have several paths on one link */
 	bool sweeps;		/* net has addresses of nodes that were removed */
 	uint64_t moving_until_ns;	/* a member may still send as the last file said */
-	struct limiter unlisted[SHELL_UNLISTED_MAX];	/* sources that are not in the list */
 	struct shell_listed listed[TOTEM_NODES_MAX];	/* without this node */
 	size_t listed_count;
-	bool listed_heard;		/* a listed node has been heard */
 	uint64_t look_ns;		/* when the next look at the list is due */
-	uint32_t look_count;
-	uint64_t health_ns;		/* when shell_health_turn() is due */
-	struct limiter outside;		/* say_outside() */
-	struct limiter any_unlisted;	/* all unlisted sources together */
-	int storage_error;
 };
 
 /* The lowest link that has an address.  All links have its transport and its key. */
@@ -197,56 +130,19 @@ void shell_turn_alone(struct shell *shell, int wait_ms);
 /* shell_pause.c: may sleep for a moment after a turn of the network. */
 void shell_pause(struct shell *shell);
 
-/* shell_names.c.  NULL: the node has no name. */
-const char *shell_node_name(const struct shell *shell, uint32_t node_id);
-void shell_log(const struct shell *shell, const char *subsystem, int priority, const char *format,
-    ...) __attribute__((format(printf, 4, 5)));
-/* Logs a line of TOTEM, with its name behind each "node ID". */
-void shell_log_named(const struct shell *shell, int priority, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+/* shell_parts.c.  0 or -ENOMEM. */
+int shell_observer_begin(struct shell *shell);
+/* Totem learns when a request is stored. */
+void shell_storage_begin(struct shell *shell);
+void shell_storage_holders(struct shell *shell, const struct totem_holders *list);
 
-/* shell_log_missing.c */
-void shell_missing_text(const struct shell *shell, const struct totem_output *output,
-    struct text *line);
-
-/* shell_log.c */
-/* True: it is a regular configuration, and it was logged. */
-bool shell_log_configuration(struct shell *shell, const struct totem_configuration *config);
-void shell_log_notice(struct shell *shell, const struct totem_output *output);
-/* Called when the datagram from shell->source and its notices were handled. */
-void shell_log_heard(struct shell *shell, enum totem_drop drop);
-/* shell_record.c: calls shell_history_turn(), and passes its evidence to the helper threads. */
-void shell_record_turn(struct shell *shell, uint64_t now_ns, bool active);
-/* A totem_trace_fn. */
-void shell_record_trace(void *tally, const struct totem_trace *trace);
-/* The first message of a frame. */
-void shell_record_frame(struct shell_tally *tally, const struct totem_output *output);
-
-static inline void
-shell_record_deliver(struct shell_tally *tally, const struct totem_output *output)
-{
-	if (tally->messages == 0 || tally->to != output->seq)
-		shell_record_frame(tally, output);
-	tally->messages++;
-	tally->bytes += output->len;
-}
-
-void shell_record_notice(struct shell *shell, const struct totem_output *output);
-void shell_record_configuration(const struct totem_configuration *config);
-/* The outputs have been carried out. */
-void shell_record_flush(struct shell_tally *tally);
-/* shell_rules.c: records an exclusion or a refusal, and logs it at the next shell_rules_log(). */
-void shell_rules_record(struct shell_rules *rules, const struct totem_trace *trace);
-void shell_rules_log(struct shell *shell);
-/* shell_port.c: a net_notice_fn. */
-void shell_port_notice(void *shell, enum net_notice notice, const char *name_or_why,
-    uint32_t frame_bytes_max);
-/* shell_sealing.c: the second is a net_strange_fn. */
-void shell_sealing_unreadable(struct shell *shell, const struct net_address *source,
-    const uint8_t *data, size_t len);
+/* shell_sealing.c: a net_strange_fn. */
 void shell_sealing_strange(void *shell, enum crypto_verdict why, const struct net_address *source,
     const uint8_t *data, size_t len);
-/* shell_nodes.c */
+/* shell_nodes.c.  NULL: the node is not in the list. */
+struct shell_listed *shell_nodes_find(struct shell *shell, uint32_t node_id);
+/* Notes the members of a regular configuration. */
+void shell_nodes_configuration(struct shell *shell, const struct totem_configuration *config);
 /* Forgets the addresses of nodes that were removed. */
 void shell_nodes_sweep(struct shell *shell);
 void shell_nodes_end(struct shell *shell);
@@ -254,7 +150,7 @@ void shell_nodes_end(struct shell *shell);
 struct pathset *shell_nodes_paths(struct shell_listed *node, uint32_t link);
 /* Frames for this node take that path from now on.  0 or -ENOSPC. */
 int shell_nodes_route(struct shell *shell, uint32_t node_id, uint32_t link, struct net_path path);
-/* To be called each SHELL_LOOK_NS: drops the old paths that all nodes have left. */
+/* To be called each OBSERVER_LOOK_NS: drops the old paths that all nodes have left. */
 void shell_nodes_settle(struct shell *shell);
 /* shell_follow.c */
 /* The path of the datagram being handled. */
@@ -284,33 +180,6 @@ void shell_links_apply(struct shell *shell);
 /* Tells totem whether the frames of earlier turns still wait for a line. */
 void shell_lines_look(struct shell *shell);
 void shell_links_close(struct shell *shell);
-/* shell_paths.c: logs a notice about a path.  False: it is another notice. */
-bool shell_paths_notice(struct shell *shell, const struct totem_output *output);
-/* Logs the packet loss to this node that has been confirmed meanwhile. */
-void shell_paths_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns);
-/* shell_health.c */
-void shell_health_turn(struct shell *shell, uint64_t now_ns);
 /* shell_leave.c: prepares the frame that another process sends when this daemon dies. */
 void shell_words_leave(struct shell *shell);
-/* shell_lists.c: copies the node list. */
-void shell_lists_set(struct shell *shell, const struct shell_node *nodes, size_t count);
-/* NULL: the node is not in the list. */
-struct shell_listed *shell_lists_find(struct shell *shell, uint32_t node_id);
-void shell_lists_configuration(struct shell *shell, const struct totem_configuration *config);
-/* This process did not run for a while, so nothing is known about that time.  Start counting
- * again. */
-void shell_lists_paused(struct shell *shell);
-/* To be called each SHELL_LOOK_NS: check which listed nodes are heard and which are members. */
-void shell_lists_turn(struct shell *shell);
-/* The datagram from shell->source was of a node that totem does not know. */
-void shell_lists_unlisted(struct shell *shell, uint32_t sender);
-/* A node sends from shell->source, but the list has it at this address on that link. */
-void shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct net_address *listed);
-/* A node sends from shell->source, but the list has no address for it on that link. */
-void shell_lists_other_link(struct shell *shell, struct shell_listed *sender);
-
-/* shell_storage.c: totem learns when a request is stored.  work_finish() completes the last. */
-void shell_storage_end(struct shell *shell);
-void shell_storage_reserve(struct shell *shell, uint64_t ring_seq);
-void shell_storage_holders(struct shell *shell, const struct totem_holders *list);
 #endif

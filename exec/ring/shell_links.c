@@ -4,9 +4,7 @@
  * Links open, get another address and close while the daemon runs.  A change is often asked for
  * while a datagram of that link is being handled, so it is made at the end of the turn.
  */
-#include <inttypes.h>
 #include <string.h>
-#include <syslog.h>
 
 #include "exec/base/assert.h"
 #include "exec/log/recorder.h"
@@ -67,8 +65,9 @@ config_complete(struct shell *shell, uint32_t link)
 	config.now_ns = shell_now_ns;
 	config.keys = shell->keys;
 	config.strange = shell_sealing_strange;
-	config.notice = shell_port_notice;
-	config.strange_host = config.notice_host = shell;
+	config.notice = observer_port_notice;
+	config.strange_host = shell;
+	config.notice_host = shell->observer;
 	if (config.verbs == nullptr)
 		config.frame_bytes_max = shell->config.totem.frame_bytes_max + NET_SEAL_BYTES;
 	config.fragment_bytes_max = shell->fixed_size ? config.frame_bytes_max
@@ -131,22 +130,11 @@ static void
 link_say(struct shell *shell, uint32_t link, const struct net_address *before, int error)
 {
 	const struct net_address now = local_of(shell, link);
-	const struct net_address *wanted = &shell->config.link[link].net.local;
-	char address[INET6_ADDRSTRLEN];
-	unsigned int port = ntohs(wanted->sa.v4.sin_port);
 
-	(void) net_address_text(wanted, address, sizeof address);
-	if (error < 0 && error != shell->socket[link].error)
-		shell_log(shell, "TOTEM", LOG_ERR, "Link %" PRIu32 " cannot use the address %s, "
-		    "port %u: %s. This node keeps trying.", link, address, port, strerror(-error));
-	else if (error == 0 && before->len == 0 && now.len != 0)
-		shell_log(shell, "TOTEM", LOG_NOTICE, "Link %" PRIu32 " is open at %s, port %u.",
-		    link, address, port);
-	else if (error == 0 && before->len != 0 && now.len == 0)
-		shell_log(shell, "TOTEM", LOG_NOTICE, "Link %" PRIu32 " is closed.", link);
-	else if (error == 0 && now.len != 0 && !net_address_equal(before, &now))
-		shell_log(shell, "TOTEM", LOG_NOTICE, "This node has the address %s now. It is that"
-		    " of link %" PRIu32 ".", address, link);
+	if (error == 0)
+		observer_link_set(shell->observer, link, before, &now);
+	else if (error != shell->socket[link].error)
+		observer_link_failed(shell->observer, link, error);
 	shell->socket[link].error = error;
 }
 

@@ -4,13 +4,55 @@
  * The node list of the ring and of the network changes while the daemon runs.
  */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <syslog.h>
 
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
+
+struct shell_listed *
+shell_nodes_find(struct shell *shell, uint32_t node_id)
+{
+	for (size_t i = 0; i < shell->listed_count; i++)
+		if (shell->listed[i].node_id == node_id)
+			return &shell->listed[i];
+	return nullptr;
+}
+
+void
+shell_nodes_configuration(struct shell *shell, const struct totem_configuration *config)
+{
+	for (size_t i = 0; i < shell->listed_count; i++)
+		shell->listed[i].member = false;
+	for (size_t i = 0; i < config->member_count; i++) {
+		struct shell_listed *node = shell_nodes_find(shell, config->members[i].node_id);
+
+		if (node != nullptr)
+			node->member = true;
+	}
+}
+
+/* Nodes that stay in the list keep their state. */
+static void
+list_set(struct shell *shell, const struct shell_node *nodes, size_t count)
+{
+	struct shell_listed next[TOTEM_NODES_MAX] = {};
+	struct observer_node observed[TOTEM_NODES_MAX];
+
+	cs_assert(count <= TOTEM_NODES_MAX);
+	for (size_t i = 0; i < count; i++) {
+		const struct shell_listed *old = shell_nodes_find(shell, nodes[i].node_id);
+
+		if (old != nullptr)
+			next[i] = *old;
+		next[i].node_id = nodes[i].node_id;
+		next[i].links = nodes[i].links;
+		observed[i] = (struct observer_node) { nodes[i].node_id, nodes[i].links };
+	}
+	memcpy(shell->listed, next, sizeof next);
+	shell->listed_count = count;
+	observer_nodes_set(shell->observer, observed, count);
+}
 
 #define MOVE_NS		SEC_NS	/* by then each member has applied the file */
 
@@ -27,7 +69,7 @@ shell_nodes_sweep(struct shell *shell)
 		if (!totem_peer(shell->totem, ids[i]).is_known)
 			links_peer_remove(shell->links, ids[i]);
 		else if (!shell->config.totem.learn_peers
-		    && shell_lists_find(shell, ids[i]) == nullptr)
+		    && shell_nodes_find(shell, ids[i]) == nullptr)
 			shell->sweeps = true;
 	}
 }
@@ -84,14 +126,10 @@ elsewhere_say(const struct shell *shell, uint32_t node_id, const struct pathset 
 	const struct pathset_entry *used = &set->entry[set->used];
 	const bool is_elsewhere = used->role != PATHSET_PLANNED
 	    && !net_address_same_host(planned, &used->path.remote);
-	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
 
 	if (!is_elsewhere || net_address_same_host(planned, planned_before))
 		return;
-	shell_log(shell, "TOTEM", LOG_WARNING, "The name of node %" PRIu32 " now resolves to %s,"
-	    " but it was a member at %s. This node tries both addresses.", node_id,
-	    net_address_text(planned, now, sizeof now),
-	    net_address_text(&used->path.remote, before, sizeof before));
+	observer_name_moved(shell->observer, node_id, &used->path.remote, planned);
 }
 
 static int
@@ -204,7 +242,7 @@ shell_nodes_set(struct shell *shell, const struct shell_plan *plan)
 
 	for (size_t i = 0; i < shell->listed_count; i++)
 		removals_apply(shell, plan, &shell->listed[i]);
-	shell_lists_set(shell, plan->node, plan->node_count);
+	list_set(shell, plan->node, plan->node_count);
 	memcpy(shell->local, plan->local, sizeof shell->local);
 	for (size_t i = 0; r == 0 && i < count; i++)
 		r = paths_plan(shell, plan, i / NET_LINKS_MAX, i % NET_LINKS_MAX);
@@ -270,8 +308,7 @@ shell_nodes_settle(struct shell *shell)
 		}
 		if (!has_dropped)
 			continue;
-		shell_log(shell, "TOTEM", LOG_NOTICE, "All nodes have been heard on the new paths "
-		    "of link %" PRIu32 ", so this node no longer uses the old ones.", link);
+		observer_link_settled(shell->observer, link);
 		shell_links_soon(shell);
 	}
 }

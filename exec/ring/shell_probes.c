@@ -146,7 +146,7 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 	const uint8_t version = buf_get_u8(&in);
 	const uint8_t link = buf_get_u8(&in);
 	const uint8_t kind = buf_get_u8(&in);
-	struct shell_listed *node = shell_lists_find(shell, buf_get_u32(&in));
+	struct shell_listed *node = shell_nodes_find(shell, buf_get_u32(&in));
 	const uint32_t recipient = buf_get_u32(&in);
 	const uint64_t round = buf_get_u64(&in);
 	const bool is_for_us = recipient == shell->config.totem.node_id || kind == PROBE_GROUP;
@@ -259,7 +259,7 @@ locals_set(struct shell *shell, const struct net_address locals[NET_LINKS_MAX][N
 static int
 node_prepare(struct shell *shell, const struct shell_plan *plan, const struct shell_node *next)
 {
-	struct shell_listed *node = shell_lists_find(shell, next->node_id);
+	struct shell_listed *node = shell_nodes_find(shell, next->node_id);
 	struct net_path paths[NET_PATHS_MAX];
 	uint8_t links = 0;
 

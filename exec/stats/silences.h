@@ -8,8 +8,8 @@
  *
  *	silences.c			the table and its encoding, without input, output or clock
  *	stats_silences.c		its keys
- *	exec/ring/shell_silences.c	finds the silences
- *	exec/ring/silences_file.c	keeps the table on disk
+ *	exec/observer/silence_watch.c	finds the silences
+ *	exec/state/silences_file.c	keeps the table on disk
  */
 #ifndef CORE_SILENCES_H
 #define CORE_SILENCES_H

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "exec/ring/state.h"
+#include "exec/state/state.h"
 #include "test/fault/fault.h"
 
 #define NOW		((time_t) 1700000000)

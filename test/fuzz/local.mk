@@ -69,7 +69,7 @@ test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c \
 	tools/fplay/fplay_config.c tools/fplay/fplay_fence.c $(replay_common)
 test_fuzz_replay_import_LDADD = $(syntax_objects) $(JSON_LIBS)
 test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/lines.c \
-	exec/ring/shell_names.c exec/stats/stats_links.c exec/stats/stats_rows.c $(replay_common)
+	exec/observer/lines.c exec/stats/stats_links.c exec/stats/stats_rows.c $(replay_common)
 test_fuzz_replay_text_LDADD = $(replay_libs) $(JSON_LIBS)
 test_fuzz_replay_kernel_SOURCES = test/fuzz/target_kernel.c $(replay_common)
 test_fuzz_replay_kernel_LDADD = $(replay_libs) $(QB_LIBS)

@@ -8,7 +8,7 @@
  *
  * The test also decodes files with the number of the ring.
  */
-#include "exec/ring/state.h"
+#include "exec/state/state.h"
 #include "exec/services/sync.h"
 #include "test/fuzz/input.h"
 

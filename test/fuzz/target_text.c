@@ -9,7 +9,7 @@
 
 #include <corosync/util/json.h>
 #include "exec/config/config.h"
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 #include "exec/stats/stats_internal.h"
 #include "test/fuzz/input.h"
 #include "tools/common/lines.h"
@@ -46,7 +46,7 @@ static const uint32_t node_ids[] = { 1, 2, 10, UINT32_MAX };
 static const char *
 name_give(void *, uint32_t node_id)
 {
-	static char long_name[SHELL_LINE_BYTES / 4];
+	static char long_name[OBSERVER_LINE_BYTES / 4];
 
 	memset(long_name, 'x', sizeof long_name - 1);
 	return node_id == 1 ? "node 1 %s" : node_id == 2 ? long_name : node_id == 3 ? "" : nullptr;
@@ -56,12 +56,12 @@ name_give(void *, uint32_t node_id)
 static void
 named_check(const char *text)
 {
-	static struct shell shell = { .config.name = name_give };
+	static struct observer observer = { .config.name = name_give };
 	const size_t head = strcspn(text, ":");
-	char line[SHELL_LINE_BYTES];
+	char line[OBSERVER_LINE_BYTES];
 	size_t len;
 
-	shell_text_named(&shell, text, head, line);
+	observer_text_named(&observer, text, head, line);
 	len = strlen(line);
 	FUZZ_REQUIRE(len >= strlen(text) && len < sizeof line);
 	if (len < sizeof line - 1)

@@ -41,7 +41,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_nodes test/unit/test_process test/unit/test_reload test/unit/test_ring \
 	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
 	test/unit/test_sam_replica test/unit/test_sam_suspension test/unit/test_loans \
-	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
+	test/unit/test_savings test/unit/test_observer_lists test/unit/test_observer_notices \
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
 	test/unit/test_backlog test/unit/test_window test/unit/test_stall test/unit/test_wait \
 	test/unit/test_wire test/unit/test_wire_level \
@@ -52,7 +52,7 @@ unit_tests += test/unit/test_votequorum_client
 unit_tests += test/unit/test_work
 unit_tests += test/unit/test_watchdog
 test_unit_test_watchdog_LDADD = $(core_test_libs)
-unit_tests += test/unit/test_shell_alerts
+unit_tests += test/unit/test_observer_alerts
 unit_tests += test/unit/test_plan test/unit/test_pathset
 unit_tests += test/unit/test_silences
 unit_tests += test/unit/test_quorumtool_witness
@@ -102,7 +102,7 @@ test_unit_lists_print_SOURCES = test/unit/lists_print.c exec/daemon/daemon_keys.
 	exec/daemon/reload_common.c
 test_unit_lists_print_LDADD = $(replay_libs)
 test_unit_test_core_LDADD = $(core_test_libs)
-test_unit_test_work_SOURCES = test/unit/test_work.c exec/ring/shell_storage.c
+test_unit_test_work_SOURCES = test/unit/test_work.c exec/state/storage.c
 test_unit_test_work_LDADD = libcore.la libbase.la $(CHECK_LIBS)
 test_unit_test_quorumtool_witness_LDADD = tools/quorumtool/quorumtool_witness.$(OBJEXT) $(CHECK_LIBS)
 test_unit_test_thread_LDADD = libcore.la $(CHECK_LIBS)
@@ -129,25 +129,25 @@ test_unit_test_recorder_SOURCES = test/unit/test_recorder.c exec/log/log.c exec/
 	exec/log/recorder_history.c exec/log/record_past.c exec/log/pause_watch.c \
 	exec/log/pause_judge.c exec/log/recorder_notes.c exec/os/counters.c exec/os/clock.c
 test_unit_test_recorder_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
-test_unit_test_shell_alerts_SOURCES = test/unit/test_shell_alerts.c exec/ring/shell_alerts.c \
-	exec/ring/shell_alerts_links.c exec/ring/shell_names.c
-test_unit_test_shell_alerts_LDADD = libbase.la $(CHECK_LIBS)
-test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c \
-	exec/ring/shell_names.c
-test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
-test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c \
-	exec/ring/shell_log_missing.c \
-	exec/ring/shell_paths.c exec/ring/shell_names.c exec/ring/shell_health.c \
-	exec/ring/shell_rules.c
-test_unit_test_shell_log_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=totem_peer,--wrap=totem_path
-test_unit_test_shell_log_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_observer_alerts_SOURCES = test/unit/test_observer_alerts.c exec/observer/alerts.c \
+	exec/observer/alerts_links.c exec/observer/lines.c
+test_unit_test_observer_alerts_LDADD = libbase.la $(CHECK_LIBS)
+test_unit_test_observer_lists_SOURCES = test/unit/test_observer_lists.c test/support/observed.h exec/observer/lists.c \
+	exec/observer/lines.c
+test_unit_test_observer_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_observer_notices_SOURCES = test/unit/test_observer_notices.c exec/observer/notices.c \
+	exec/observer/notices_missing.c \
+	exec/observer/paths.c exec/observer/lines.c exec/observer/health.c \
+	exec/observer/rules.c
+test_unit_test_observer_notices_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=totem_peer,--wrap=totem_path
+test_unit_test_observer_notices_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c \
-	exec/ring/shell_follow.c exec/ring/shell_standby.c \
-	exec/ring/shell_links.c exec/ring/shell_lists.c exec/ring/shell_port.c \
-	exec/ring/shell_sealing.c exec/ring/shell_names.c exec/ring/shell_history.c
+	exec/ring/shell_follow.c exec/ring/shell_standby.c exec/ring/shell_links.c \
+	exec/ring/shell_sealing.c exec/observer/history.c exec/observer/lines.c \
+	exec/observer/links.c exec/observer/lists.c exec/observer/sealing.c
 test_unit_test_shell_nodes_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
-test_unit_test_silences_SOURCES = test/unit/test_silences.c exec/ring/shell_silences.c \
-	exec/ring/silences_file.c exec/stats/stats_silences.c
+test_unit_test_silences_SOURCES = test/unit/test_silences.c exec/observer/silence_watch.c \
+	exec/state/silences_file.c exec/stats/stats_silences.c
 test_unit_test_silences_LDADD = $(core_test_libs)
 test_unit_test_store_LDADD = $(core_test_libs)
 test_unit_test_sync_LDADD = $(core_test_libs)

@@ -18,7 +18,7 @@
 #include "exec/daemon/instance.h"
 #include "exec/address/local.h"
 #include "exec/address/resolve.h"
-#include "exec/ring/state.h"
+#include "exec/state/state.h"
 #include "test/support/libcheck.h"
 
 static char dir[64];

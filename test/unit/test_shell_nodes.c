@@ -15,10 +15,12 @@
 
 #include <corosync/util/units.h>
 
+#include "exec/observer/internal.h"
 #include "exec/ring/shell_internal.h"
 #include "test/support/libcheck.h"
 
 static struct shell shell;
+static struct observer observer;
 static uint64_t clock_ns;
 static char log_text[1024];	/* the last line */
 
@@ -87,6 +89,12 @@ run_for(uint64_t span_ns)
 	}
 }
 
+static struct observer_link
+link_describe(const void *, uint32_t link)
+{
+	return (struct observer_link) { .net = &shell.config.link[link].net };
+}
+
 static void
 begin(bool learns)
 {
@@ -98,6 +106,9 @@ begin(bool learns)
 	shell.config.link[0].net.local.sa.v4.sin_port = 0;
 	clock_ns = SEC_NS;
 	ck_assert_int_eq(links_new(&shell.links), 0);
+	observer = (struct observer) { .config = { .ring = &shell.config.totem,
+	    .links = shell.links, .link = link_describe, .log = on_log } };
+	shell.observer = &observer;
 	ck_assert_int_eq(shell_links_open(&shell), 0);
 	ck_assert_int_eq(totem_new(&shell.config.totem, &shell.totem), 0);
 	totem_start(shell.totem, clock_ns);
@@ -182,10 +193,9 @@ heard_from(uint32_t link, uint32_t as)
 	const struct net_peer peer = peer_of(as);
 
 	log_text[0] = '\0';
-	shell.source = &peer.address;
-	shell.source_link = link;
+	shell.source = (struct observer_source) { &peer.address, link };
 	shell_follow_heard(&shell, 2, clock_ns);
-	shell.source = nullptr;
+	shell.source.address = nullptr;
 	return log_text;
 }
 

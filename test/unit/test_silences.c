@@ -18,15 +18,15 @@
 #include "exec/log/pause_watch.h"
 #include "exec/log/record_past.h"
 #include "exec/os/work.h"
-#include "exec/ring/shell_silences.h"
-#include "exec/ring/silences_file.h"
+#include "exec/observer/silence_watch_internal.h"
+#include "exec/state/silences_file.h"
 #include "exec/store/store.h"
 #include "test/support/libcheck.h"
 
 #define HOUR_MS	UINT64_C(3600000)
 
 static struct silences table;
-static struct shell_silences s;
+static struct silence_watch s;
 static struct totem_timing timing;
 static uint64_t now_ns, judged_ns, incarnation_of_2;
 static const char *logged;
@@ -63,7 +63,7 @@ ring(enum totem_config_kind kind, const char *ids)
 	for (size_t i = 0; ids[i] != '\0'; i++)
 		member[i] = (struct totem_member) { (uint32_t) (ids[i] - '0'),
 		    ids[i] == '2' ? incarnation_of_2 : 1 };
-	shell_silences_configuration(&s, &(struct totem_configuration) { .kind = kind,
+	silence_watch_configuration(&s, &(struct totem_configuration) { .kind = kind,
 	    .members = member, .member_count = strlen(ids) }, now_ns);
 }
 
@@ -71,19 +71,19 @@ static void
 run(unsigned int seconds)
 {
 	for (unsigned int i = 0; i < 4 * seconds; i++)
-		shell_silences_look(&s, /* flows= */ true, now_ns += SEC_NS / 4);
+		silence_watch_look(&s, /* flows= */ true, now_ns += SEC_NS / 4);
 }
 
 static void
 silent(uint32_t node_id, uint64_t ms)
 {
-	shell_silences_ended(&s, node_id, ms * MS_NS, now_ns);
+	silence_watch_ended(&s, node_id, ms * MS_NS, now_ns);
 }
 
 static void
 pause_for(uint64_t ms)
 {
-	shell_silences_paused(&s, ms * MS_NS, now_ns += ms * MS_NS);
+	silence_watch_paused(&s, ms * MS_NS, now_ns += ms * MS_NS);
 }
 
 /* Returns "KIND:NODE:LENGTH:CAUSE " for each entry. */
@@ -105,7 +105,7 @@ setup(void)
 {
 	timing = totem_timing_default(3);
 	timing.silence_ns = 3 * SEC_NS;
-	s = (struct shell_silences) { .table = &table, .timing = &timing, .own_id = 1 };
+	s = (struct silence_watch) { .table = &table, .timing = &timing, .own_id = 1 };
 	now_ns = 100 * SEC_NS;
 	judged_ns = incarnation_of_2 = 1;
 	ring(TOTEM_REGULAR, "123");
@@ -142,8 +142,8 @@ START_TEST(only_time_with_others_and_without_patience_is_watched)
 	timing.announced = true;
 	run(10);
 	timing.announced = false;
-	shell_silences_look(&s, /* flows= */ false, now_ns += SEC_NS);
-	shell_silences_look(&s, /* flows= */ true, now_ns += SILENCES_WEEK_MS * MS_NS);
+	silence_watch_look(&s, /* flows= */ false, now_ns += SEC_NS);
+	silence_watch_look(&s, /* flows= */ true, now_ns += SILENCES_WEEK_MS * MS_NS);
 	ring(TOTEM_REGULAR, "1");
 	pause_for(900);
 	run(10);
@@ -174,7 +174,7 @@ START_TEST(a_pause_without_a_verdict_is_entered_later_or_at_the_end)
 	if (_i == 0)
 		run(3);
 	else
-		shell_silences_end(&s, now_ns);
+		silence_watch_end(&s, now_ns);
 	ck_assert_str_eq(entries(), "S:1:800:0 ");
 }
 END_TEST
@@ -193,8 +193,8 @@ END_TEST
 
 START_TEST(only_the_same_daemon_returns)
 {
-	shell_silences_suspected(&s, 2, now_ns - (_i == 0 ? 400 * MS_NS : 60 * SEC_NS));
-	shell_silences_given_up(&s, 2, now_ns);
+	silence_watch_suspected(&s, 2, now_ns - (_i == 0 ? 400 * MS_NS : 60 * SEC_NS));
+	silence_watch_given_up(&s, 2, now_ns);
 	ring(TOTEM_REGULAR, "13");
 	run(5);
 	incarnation_of_2 += (unsigned int) _i;
@@ -208,7 +208,7 @@ START_TEST(the_next_ring_shows_whether_a_pause_was_survived)
 {
 	pause_for(9000);
 	judged_ns = now_ns;
-	shell_silences_look(&s, /* flows= */ false, now_ns += SEC_NS);
+	silence_watch_look(&s, /* flows= */ false, now_ns += SEC_NS);
 	ring(TOTEM_TRANSITIONAL, _i == 0 ? "1" : "123");
 	ring(TOTEM_REGULAR, "123");
 	run(1);

@@ -10,11 +10,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "exec/log/log.h"
 #include "exec/os/work.h"
-#include "exec/ring/holders_file.h"
-#include "exec/ring/promises.h"
-#include "exec/ring/shell_internal.h"
-#include "exec/ring/state.h"
+#include "exec/state/state.h"
+#include "exec/state/storage.h"
 #include "test/support/libcheck.h"
 
 #define WAIT_MS		20000
@@ -133,8 +132,7 @@ END_TEST
 /* --- the ring's storage ---------------------------------------------------------------------- */
 
 static char dir[] = "/tmp/test_work.XXXXXX";
-static struct promises promises;
-static struct shell node;
+static struct totem_timing timing;
 static uint64_t reserved, timer_ns;
 static qb_loop_timer_dispatch_fn timer_fire;	/* of the timer that was set last */
 static int told_error, told_count, holders_count;
@@ -157,34 +155,21 @@ qb_loop_timer_del(qb_loop_t *, qb_loop_timer_handle handle)
 	return 0;
 }
 
-uint64_t
-shell_now_ns(void)
-{
-	return 1;
-}
-
 void
-shell_wake(struct shell *)
+log_write(unsigned int, int, const char *, const char *, int, const char *, ...)
 {
 }
 
-void
-shell_turned(struct shell *)
+static void
+on_reserved(void *, uint64_t ring_seq)
 {
-}
-
-void
-totem_reserved(struct totem *t, uint64_t now_ns, uint64_t ring_seq)
-{
-	(void) t, (void) now_ns;
 	reserved = ring_seq;
 }
 
-void
-totem_holders_stored(struct totem *t, uint64_t now_ns, bool stored)
+static void
+on_holders(void *, bool is_stored)
 {
-	(void) t, (void) now_ns;
-	holders_count += stored;
+	holders_count += is_stored;
 }
 
 static void
@@ -206,10 +191,10 @@ number_on_disk(void)
 
 START_TEST(the_latest_number_goes_before_the_holders)
 {
-	shell_storage_reserve(&node, 100);
-	shell_storage_holders(&node, &(struct totem_holders) { .count = 0 });
-	shell_storage_reserve(&node, 200);
-	shell_storage_reserve(&node, 300);
+	storage_reserve(100);
+	storage_holders(&(struct holders_file) { .list.count = 0 });
+	storage_reserve(200);
+	storage_reserve(300);
 	ck_assert(work_report(WAIT_MS) && reserved == 100 && timer_fire != nullptr);
 	ck_assert(work_report(WAIT_MS) && reserved == 300 && timer_fire == nullptr);
 	ck_assert_uint_eq(number_on_disk(), 300);
@@ -222,10 +207,10 @@ START_TEST(requests_are_written_after_the_end)
 {
 	struct holders_file file;
 
-	shell_storage_reserve(&node, 100);
-	shell_storage_reserve(&node, 200);
-	shell_storage_holders(&node, &(struct totem_holders) { .count = 1 });
-	shell_storage_end(&node);
+	storage_reserve(100);
+	storage_reserve(200);
+	storage_holders(&(struct holders_file) { .list.count = 1 });
+	storage_end();
 	for (int i = 0; i < 3; i++)
 		ck_assert(work_report(WAIT_MS));
 	ck_assert_uint_eq(number_on_disk(), 200);
@@ -238,19 +223,19 @@ END_TEST
 START_TEST(a_failed_number_is_tried_again)
 {
 	ck_assert_int_eq(rmdir(dir), 0);
-	shell_storage_reserve(&node, 100);
+	storage_reserve(100);
 	for (unsigned int i = 0; i < 9; i++) {
 		if (i > 0)
-			timer_fire(&node);
+			timer_fire(nullptr);
 		ck_assert(work_report(WAIT_MS));
 		ck_assert(reserved == 100 && told_error == -ENOENT && told_count == 1);
 		ck_assert_uint_eq(timer_ns, UINT64_C(500000000) << (i < 6 ? i : 6));
 	}
 	ck_assert_int_eq(mkdir(dir, 0700), 0);
 	if (_i)
-		shell_storage_end(&node);
+		storage_end();
 	else
-		timer_fire(&node);
+		timer_fire(nullptr);
 	ck_assert(work_report(WAIT_MS));
 	ck_assert_int_eq(told_error, _i ? -ENOENT : 0);
 	ck_assert_uint_eq(number_on_disk(), 100);
@@ -262,9 +247,9 @@ setup(void)
 {
 	ck_assert(sem_init(&begun, 0, 0) == 0 && sem_init(&gate, 0, 0) == 0);
 	ck_assert_ptr_nonnull(mkdtemp(dir));
-	ck_assert_int_eq(shell_storage_open(dir), 0);
-	node.config.promises = &promises;
-	node.config.storage = on_storage;
+	ck_assert_int_eq(storage_open(dir), 0);
+	storage_begin(&(struct storage_user) { .timing = &timing, .reserved = on_reserved,
+	    .holders_stored = on_holders, .error_changed = on_storage, .context = &timing });
 }
 
 static void

@@ -24,7 +24,7 @@
 
 #include <corosync/util/clock.h>
 
-#include "exec/ring/promises.h"
+#include "exec/state/promises.h"
 #include "exec/os/clock.h"
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */

@@ -11,16 +11,16 @@
 #include <stdio.h>
 #include <syslog.h>
 
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 #define WAY_BYTES	(64u + 2u * INET6_ADDRSTRLEN)
 #define RETURN_NS	(3 * SEC_NS)	/* after an outage, until a dead link is reported */
 #define MEASURE_NS	(30 * SEC_NS)	/* a measurement of loss ends within this time */
 
 static bool
-had_outage(const struct shell *shell, uint32_t node_id, uint64_t within_ns)
+had_outage(const struct observer *o, uint32_t node_id, uint64_t within_ns)
 {
-	const struct shell_heard *heard = &shell->tally.history.heard[node_id % SHELL_HEARD_MAX];
+	const struct heard *heard = &o->history.heard[node_id % HEARD_MAX];
 
 	if (heard->node_id != node_id || heard->outage_ns == 0)
 		return false;
@@ -29,16 +29,16 @@ had_outage(const struct shell *shell, uint32_t node_id, uint64_t within_ns)
 
 /* "(192.0.2.1 to 192.0.2.3)" */
 static void
-addresses_text(const struct shell *shell, const struct totem_output *output, char text[WAY_BYTES])
+addresses_text(const struct observer *o, const struct totem_output *output, char text[WAY_BYTES])
 {
 	char from[INET6_ADDRSTRLEN], to[INET6_ADDRSTRLEN];
-	const struct net_address *local = links_peer_standby(shell->links, output->link,
+	const struct net_address *local = links_peer_standby(o->config.links, output->link,
 	    output->node);
 	struct net_address address = { .len = 0 };
 
 	if (local == nullptr)
-		local = &shell->config.link[output->link].net.local;
-	(void) links_peer_address_on(shell->links, output->link, output->node, &address);
+		local = &observed_link(o, output->link).net->local;
+	(void) links_peer_address_on(o->config.links, output->link, output->node, &address);
 	(void) snprintf(text, WAY_BYTES, "(%s to %s)",
 	    net_address_text(local, from, sizeof from),
 	    net_address_text(&address, to, sizeof to));
@@ -60,43 +60,43 @@ remaining_text(uint64_t links, bool were_down, char text[WAY_BYTES])
 }
 
 static void
-path_say(struct shell *shell, const struct totem_output *output)
+path_say(struct observer *o, const struct totem_output *output)
 {
 	char way[WAY_BYTES], addresses[WAY_BYTES], remaining[WAY_BYTES];
 	const uint32_t link = output->link;
-	const bool all_were_down = had_outage(shell, output->node, RETURN_NS);
+	const bool all_were_down = had_outage(o, output->node, RETURN_NS);
 
 	(void) snprintf(way, sizeof way, "from node %" PRIu32 " to node %" PRIu32,
-	    shell->config.totem.node_id, output->node);
-	addresses_text(shell, output, addresses);
+	    o->config.ring->node_id, output->node);
+	addresses_text(o, output, addresses);
 	if (output->notice == TOTEM_NOTICE_PATH_DOWN)
-		shell_log_named(shell, LOG_WARNING, "Link %" PRIu32 " %s is down %s. %s", link, way,
+		observer_say(o, LOG_WARNING, "Link %" PRIu32 " %s is down %s. %s", link, way,
 		    addresses, remaining_text(output->value, all_were_down, remaining));
 	else if (output->notice == TOTEM_NOTICE_PATH_UP)
-		shell_log_named(shell, LOG_NOTICE, "Link %" PRIu32 " %s is up again %s.", link, way,
+		observer_say(o, LOG_NOTICE, "Link %" PRIu32 " %s is up again %s.", link, way,
 		    addresses);
 	else if (output->notice == TOTEM_NOTICE_PATH_LOSSY)
-		shell_log_named(shell, LOG_WARNING, "Link %" PRIu32 " loses %" PRIu64 " %% of the "
+		observer_say(o, LOG_WARNING, "Link %" PRIu32 " loses %" PRIu64 " %% of the "
 		    "packets %s %s.", link, output->value < 10 ? 1 : (output->value + 5) / 10, way,
 		    addresses);
 	else if (output->notice == TOTEM_NOTICE_PATH_SOUND)
-		shell_log_named(shell, LOG_NOTICE, "Link %" PRIu32 " %s no longer loses packets "
+		observer_say(o, LOG_NOTICE, "Link %" PRIu32 " %s no longer loses packets "
 		    "%s.", link, way, addresses);
 	else if (output->notice == TOTEM_NOTICE_PATH_BLOCKED)
-		shell_log_named(shell, LOG_WARNING, "Link %" PRIu32 " %s does not carry packets of"
+		observer_say(o, LOG_WARNING, "Link %" PRIu32 " %s does not carry packets of"
 		    " %" PRIu64 " bytes %s. Raise the MTU of that path.", link, way, output->value,
 		    addresses);
 	else
-		shell_log_named(shell, LOG_NOTICE, "Link %" PRIu32 " %s carries packets of up to %"
+		observer_say(o, LOG_NOTICE, "Link %" PRIu32 " %s carries packets of up to %"
 		    PRIu64 " bytes %s.", link, way, output->value, addresses);
 }
 
 /* Returns true if the notice begins or ends an unconfirmed loss. */
 static bool
-loss_defer(struct shell *shell, const struct totem_output *output)
+loss_defer(struct observer *o, const struct totem_output *output)
 {
-	struct shell_heard *heard = &shell->tally.history.heard[output->node % SHELL_HEARD_MAX];
-	struct shell_loss *loss = &heard->unconfirmed[output->link];
+	struct heard *heard = &o->history.heard[output->node % HEARD_MAX];
+	struct loss *loss = &heard->unconfirmed[output->link];
 
 	if (heard->node_id != output->node)
 		return false;
@@ -106,32 +106,32 @@ loss_defer(struct shell *shell, const struct totem_output *output)
 	}
 	if (output->notice != TOTEM_NOTICE_PATH_LOSSY)
 		return false;
-	loss->permille = had_outage(shell, output->node, MEASURE_NS) ? (uint32_t) output->value : 0;
+	loss->permille = had_outage(o, output->node, MEASURE_NS) ? (uint32_t) output->value : 0;
 	loss->at_ns = shell_now_ns();
 	return loss->permille != 0;
 }
 
 bool
-shell_paths_notice(struct shell *shell, const struct totem_output *output)
+paths_notice(struct observer *o, const struct totem_output *output)
 {
 	if (output->notice < TOTEM_NOTICE_PATH_DOWN || output->notice > TOTEM_NOTICE_PATH_MTU)
 		return false;
-	if (!loss_defer(shell, output))
-		path_say(shell, output);
+	if (!loss_defer(o, output))
+		path_say(o, output);
 	return true;
 }
 
 void
-shell_paths_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+paths_loss_look(struct observer *o, struct heard *heard, uint64_t now_ns)
 {
 	for (uint8_t link = 0; link < TOTEM_LINKS_MAX; link++) {
-		struct shell_loss *loss = &heard->unconfirmed[link];
+		struct loss *loss = &heard->unconfirmed[link];
 		struct totem_path path;
 		bool is_measured_again;
 
 		if (loss->permille == 0)
 			continue;
-		path = totem_path(shell->totem, heard->node_id, link);
+		path = totem_path(o->totem, heard->node_id, link);
 		/* Only a working path is measured. */
 		if (path.state != TOTEM_PATH_UP)
 			loss->at_ns = now_ns;
@@ -140,7 +140,7 @@ shell_paths_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns
 		if (!is_measured_again || path.loss_permille == 0)
 			continue;
 		loss->permille = 0;
-		path_say(shell, &(struct totem_output) { .notice = TOTEM_NOTICE_PATH_LOSSY,
+		path_say(o, &(struct totem_output) { .notice = TOTEM_NOTICE_PATH_LOSSY,
 		    .node = heard->node_id, .link = link, .value = path.loss_permille });
 	}
 }

@@ -4,9 +4,9 @@
  * Log lines with the wording, subsystem and priority of Corosync 3, because existing alerts match
  * them.  They come in addition to this daemon's own lines, which have the details.
  */
-#ifndef CORE_SHELL_ALERTS_H
-#define CORE_SHELL_ALERTS_H
-#include "exec/ring/shell.h"
+#ifndef OBSERVER_ALERTS_H
+#define OBSERVER_ALERTS_H
+#include "exec/observer/observer.h"
 
 #define ALERT_FRAMES_MAX	256u	/* retransmitted frames that are remembered */
 #define ALERT_LIST_MAX		30u	/* sequence numbers in a line */
@@ -28,7 +28,7 @@ struct alert_peer {
 	} path[TOTEM_LINKS_MAX];
 };
 
-struct shell_alerts {
+struct alerts {
 	struct alert_peer peer[TOTEM_NODES_MAX];
 	uint64_t awake_ns;		/* this process has run without a long pause since then */
 	uint64_t mtu_due_ns;		/* a changed MTU is logged then; 0: none has changed */
@@ -53,16 +53,16 @@ alert_is_due(uint64_t *full_ns, uint64_t now_ns)
 	return true;
 }
 
-/* shell_alerts.c.  This node has retransmitted that frame, or has asked for it. */
-void shell_alerts_retransmit(struct shell_alerts *alerts, uint32_t seq);
-void shell_alerts_notice(struct shell *shell, const struct totem_output *output);
-/* To be called before shell_log_configuration(), which forgets the previous ring. */
-void shell_alerts_configuration(struct shell *shell, const struct totem_configuration *config);
-/* To be called several times in a second, before shell_record_turn(). */
-void shell_alerts_turn(struct shell *shell, uint64_t now_ns);
+/* alerts.c.  This node has retransmitted that frame, or has asked for it. */
+void alerts_retransmit(struct alerts *alerts, uint32_t seq);
+void alerts_notice(struct observer *o, const struct totem_output *output);
+/* To be called before notices_configuration(), which forgets the previous ring. */
+void alerts_configuration(struct observer *o, const struct totem_configuration *config);
+/* To be called several times in a second, before record_turn(). */
+void alerts_turn(struct observer *o, uint64_t now_ns);
 
-/* shell_alerts_links.c has the parts of these functions that concern links. */
-void alerts_link_failed(struct shell *shell, uint32_t node_id, uint32_t link);
-void alerts_links_configuration(struct shell *shell, const struct totem_configuration *config);
-void alerts_links_turn(struct shell *shell, uint64_t now_ns, uint64_t late_ns);
+/* alerts_links.c has the parts of these functions that concern links. */
+void alerts_link_failed(struct observer *o, uint32_t node_id, uint32_t link);
+void alerts_links_configuration(struct observer *o, const struct totem_configuration *config);
+void alerts_links_turn(struct observer *o, uint64_t now_ns, uint64_t late_ns);
 #endif

@@ -8,12 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/ring/shell_internal.h"
 #include "test/support/libcheck.h"
+#include "test/support/observed.h"
 
 #define TURN_NS	(200 * MS_NS)
 
-static struct shell shell;
 static char log_text[1 << 16];
 static uint64_t clock_ns;
 static struct totem_path paths[2];
@@ -30,16 +29,10 @@ links_net(const struct links *, uint32_t link)
 	return link < 2 ? (struct net *) paths : nullptr;
 }
 
-uint32_t
-shell_link_overhead_bytes(const struct shell *, uint32_t)
+struct listed *
+lists_find(struct observer *own, uint32_t node_id)
 {
-	return NET_HEADERS_IPV4_BYTES;
-}
-
-struct shell_listed *
-shell_lists_find(struct shell *own, uint32_t node_id)
-{
-	return own->listed[0].node_id == node_id ? &own->listed[0] : nullptr;
+	return own->lists.node[0].node_id == node_id ? &own->lists.node[0] : nullptr;
 }
 
 struct totem_path
@@ -91,10 +84,10 @@ turns(unsigned int count)
 {
 	for (unsigned int i = 0; i < count; i++) {
 		clock_ns += TURN_NS;
-		shell.tally.history.token_ns = clock_ns;
+		o.history.token_ns = clock_ns;
 		for (size_t link = 0; link < 2; link++)
 			paths[link].round_trips.count += paths[link].state == TOTEM_PATH_UP;
-		shell_alerts_turn(&shell, clock_ns);
+		alerts_turn(&o, clock_ns);
 	}
 }
 
@@ -106,7 +99,7 @@ ring_change(enum totem_cause how)
 	const struct totem_departure left = { .node_id = 2, .how = how };
 	const size_t left_count = how != TOTEM_CAUSE_NONE;
 
-	shell_alerts_configuration(&shell, &(struct totem_configuration) { .kind = TOTEM_REGULAR,
+	alerts_configuration(&o, &(struct totem_configuration) { .kind = TOTEM_REGULAR,
 	    .members = members, .member_count = 2 - left_count, .left = &left,
 	    .left_count = left_count });
 }
@@ -115,17 +108,17 @@ static void
 link_fail(uint32_t link)
 {
 	paths[link].state = TOTEM_PATH_DOWN;
-	shell_alerts_notice(&shell, &(struct totem_output) { .notice = TOTEM_NOTICE_PATH_DOWN,
+	alerts_notice(&o, &(struct totem_output) { .notice = TOTEM_NOTICE_PATH_DOWN,
 	    .node = 2, .link = link });
 }
 
 static void
 setup(void)
 {
-	memset(&shell, 0, sizeof shell);
-	shell.config = (struct shell_config) { .log = on_log, .totem.node_id = 1,
-	    .totem.timing.token_ns = 3 * SEC_NS, .late_warning_ns = 2400 * MS_NS };
-	shell.listed[0].node_id = shell.tally.history.heard[2].node_id = 2;
+	observed_reset(on_log);
+	driver.ring = (struct totem_config) { .node_id = 1, .timing.token_ns = 3 * SEC_NS };
+	o.config.late_warning_ns = 2400 * MS_NS;
+	o.lists.node[0].node_id = o.history.heard[2].node_id = 2;
 	clock_ns = 1000 * SEC_NS;
 	paths[0] = paths[1] = (struct totem_path) { .state = TOTEM_PATH_UP, .mtu = 1500 };
 	ring_change(TOTEM_CAUSE_NONE);
@@ -136,16 +129,16 @@ setup(void)
 START_TEST(only_repeated_retransmissions_are_listed)
 {
 	for (uint32_t seq = 0; seq < 1000; seq++)
-		shell_alerts_retransmit(&shell.tally.alerts, seq);
+		alerts_retransmit(&o.alerts, seq);
 	turns(1);
 	ring_change(TOTEM_CAUSE_NONE);
-	shell_alerts_retransmit(&shell.tally.alerts, 999);
+	alerts_retransmit(&o.alerts, 999);
 	turns(1);
 	ck_assert_uint_eq(lines_count("Retransmit"), 0);
 	log_text[0] = '\0';
 	for (int i = 0; i < 3; i++) {
-		shell_alerts_retransmit(&shell.tally.alerts, 0x1a);
-		shell_alerts_retransmit(&shell.tally.alerts, UINT32_MAX);
+		alerts_retransmit(&o.alerts, 0x1a);
+		alerts_retransmit(&o.alerts, UINT32_MAX);
 	}
 	turns(2);
 	ck_assert_str_eq(log_text, "5 TOTEM Retransmit List: 1a ffffffff \n");
@@ -157,7 +150,7 @@ START_TEST(lasting_loss_is_rate_limited)
 	const unsigned int turn_count = (unsigned int) (10 * ALERT_REFILL_NS / TURN_NS);
 
 	for (uint32_t seq = 0; seq < 100 * turn_count; seq++) {
-		shell_alerts_retransmit(&shell.tally.alerts, seq / 2);
+		alerts_retransmit(&o.alerts, seq / 2);
 		turns(seq % 100 == 99);
 	}
 	ck_assert_uint_eq(lines_count("Retransmit"), ALERT_BURST + 9);
@@ -200,7 +193,7 @@ END_TEST
 START_TEST(a_node_that_left_or_was_removed_gives_no_line)
 {
 	if (_i == 1)
-		shell.listed[0].node_id = 0;
+		o.lists.node[0].node_id = 0;
 	ring_change(_i == 0 ? TOTEM_CAUSE_LEFT : TOTEM_CAUSE_SILENT);
 	turns(100);
 	ck_assert_uint_eq(lines_count("KNET"), 0);
@@ -209,9 +202,9 @@ END_TEST
 
 START_TEST(a_pause_is_not_blamed_on_the_links)
 {
-	shell.tally.history.due_ns = clock_ns;
+	o.history.due_ns = clock_ns;
 	clock_ns += 5 * SEC_NS;
-	shell_alerts_turn(&shell, clock_ns);
+	alerts_turn(&o, clock_ns);
 	ck_assert_uint_eq(lines_count(") for 5000.0000 ms (threshold is 2400.0000 ms)"), 1);
 	ck_assert_uint_eq(lines_count("KNET"), 0);
 }
@@ -220,7 +213,7 @@ END_TEST
 int
 main(void)
 {
-	Suite *suite = suite_create("shell_alerts");
+	Suite *suite = suite_create("alerts");
 	TCase *tc = tcase_create("lines");
 	SRunner *runner = srunner_create(suite);
 	int failed;

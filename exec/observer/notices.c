@@ -9,7 +9,7 @@
 #include <syslog.h>
 
 #include <corosync/util/hash.h>
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 #define LINE_BYTES		2048u
 /* Between two similar lines: */
@@ -30,7 +30,7 @@ contains(const struct totem_member *member, size_t count, const struct totem_mem
 
 /* The line that Corosync has had since 1.x. */
 static void
-say_membership(struct shell *shell, const struct totem_configuration *config)
+say_membership(struct observer *o, const struct totem_configuration *config)
 {
 	struct text line = TEXT_NEW(LINE_BYTES);
 	size_t joined_count = 0, left_count = 0;
@@ -38,39 +38,39 @@ say_membership(struct shell *shell, const struct totem_configuration *config)
 	text_add(&line, "A new membership (%" PRIu32 ".%" PRIx64 ") was formed.", config->ring.rep,
 	    config->ring.seq);
 	for (size_t i = 0; i < config->member_count; i++) {
-		if (contains(shell->moved, shell->moved_count, &config->members[i]))
+		if (contains(o->notices.moved, o->notices.moved_count, &config->members[i]))
 			continue;
 		text_add(&line, "%s %" PRIu32, joined_count++ == 0 ? " Members joined:" : "",
 		    config->members[i].node_id);
 	}
-	for (size_t i = 0; i < shell->previous_count; i++) {
-		if (contains(shell->moved, shell->moved_count, &shell->previous[i]))
+	for (size_t i = 0; i < o->notices.previous_count; i++) {
+		if (contains(o->notices.moved, o->notices.moved_count, &o->notices.previous[i]))
 			continue;
 		if (left_count++ == 0)
 			text_add(&line, "%s left:", joined_count == 0 ? " Members" : "");
-		text_add(&line, " %" PRIu32, shell->previous[i].node_id);
+		text_add(&line, " %" PRIu32, o->notices.previous[i].node_id);
 	}
 	if (joined_count + left_count == 0)
 		text_add(&line, " Members unchanged.");
-	shell_log_named(shell, LOG_NOTICE, "%s", line.str);
+	observer_say(o, LOG_NOTICE, "%s", line.str);
 }
 
 /* This node was alone and has formed a ring of itself again.  (When a ring of several nodes is
  * formed again, the programs of all of them were interrupted, so that is always logged.) */
 static bool
-is_alone_anew(const struct shell *shell, const struct totem_configuration *config)
+is_alone_anew(const struct observer *o, const struct totem_configuration *config)
 {
-	return config->member_count == 1 && config->left_count == 0 && shell->previous_count == 1
-	    && shell->moved_count == 1
-	    && contains(shell->previous, 1, &config->members[0])
-	    && contains(shell->moved, 1, &config->members[0]);
+	return config->member_count == 1 && config->left_count == 0
+	    && o->notices.previous_count == 1 && o->notices.moved_count == 1
+	    && contains(o->notices.previous, 1, &config->members[0])
+	    && contains(o->notices.moved, 1, &config->members[0]);
 }
 
 /* Names the members that did not move with this node.  `returned`: those of the last ring, which
  * continued without this node, for example while it was stopped.  The others are in the line about
  * the membership already, so only their names are news. */
 static void
-say_arrivals(struct shell *shell, const struct totem_configuration *config, bool returned)
+say_arrivals(struct observer *o, const struct totem_configuration *config, bool returned)
 {
 	const char *head = returned ? "These nodes had continued without this node and are members"
 	    " again:" : "These nodes have joined:";
@@ -78,59 +78,59 @@ say_arrivals(struct shell *shell, const struct totem_configuration *config, bool
 
 	for (size_t i = 0; i < config->member_count; i++) {
 		const struct totem_member *one = &config->members[i];
-		const char *name = shell_node_name(shell, one->node_id);
+		const char *name = observed_name(o, one->node_id);
 
-		if (contains(shell->moved, shell->moved_count, one)
+		if (contains(o->notices.moved, o->notices.moved_count, one)
 		    || (name == nullptr && !returned)
-		    || contains(shell->previous, shell->previous_count, one) != returned)
+		    || contains(o->notices.previous, o->notices.previous_count, one) != returned)
 			continue;
 		text_add(&line, name == nullptr ? "%s %" PRIu32 : "%s %" PRIu32 " (%s)",
 		    line.len == 0 ? head : "", one->node_id, name);
 	}
 	if (line.len > 0)
-		shell_log_named(shell, LOG_NOTICE, "%s.", line.str);
+		observer_say(o, LOG_NOTICE, "%s.", line.str);
 }
 
 /* The core gives up a member as silent when it gets no answer, although other frames of it may
  * still arrive.  The verdict was given within the last `ago_ns`. */
 static bool
-is_silent_but_heard(const struct shell *shell, uint32_t node_id, enum totem_cause cause,
+is_silent_but_heard(const struct observer *o, uint32_t node_id, enum totem_cause cause,
     uint64_t ago_ns)
 {
-	const struct shell_heard *heard = &shell->tally.history.heard[node_id % SHELL_HEARD_MAX];
+	const struct heard *heard = &o->history.heard[node_id % HEARD_MAX];
 
 	if (cause != TOTEM_CAUSE_SILENT || heard->node_id != node_id)
 		return false;
-	return shell_now_ns() < heard->at_ns + ago_ns + shell->config.totem.timing.silence_ns / 2;
+	return shell_now_ns() < heard->at_ns + ago_ns + o->config.ring->timing.silence_ns / 2;
 }
 
 static void
-condemned_text(const struct shell *shell, uint32_t node_id, enum totem_cause cause,
+condemned_text(const struct observer *o, uint32_t node_id, enum totem_cause cause,
     struct text *line)
 {
 	text_add(line, "A processor failed, forming new configuration: node %" PRIu32 " (%s).",
-	    node_id, is_silent_but_heard(shell, node_id, cause, 0) ? NOT_ANSWERING
+	    node_id, is_silent_but_heard(o, node_id, cause, 0) ? NOT_ANSWERING
 	    : totem_cause_name(cause));
 }
 
 /* Alerts search for this line, so a node that has only learned of a failure writes it too. */
 static void
-say_failure(struct shell *shell, const struct totem_configuration *config)
+say_failure(struct observer *o, const struct totem_configuration *config)
 {
 	struct text line = TEXT_NEW(LINE_BYTES);
 
 	for (size_t i = 0; i < config->left_count; i++) {
 		if (config->left[i].how == TOTEM_CAUSE_LEFT)
 			continue;
-		condemned_text(shell, config->left[i].node_id, config->left[i].how, &line);
-		shell_log_named(shell, LOG_WARNING, "%s", line.str);
+		condemned_text(o, config->left[i].node_id, config->left[i].how, &line);
+		observer_say(o, LOG_WARNING, "%s", line.str);
 		return;
 	}
 }
 
 /* Which nodes left, how that was noticed, and how long the change took. */
 static void
-say_departures(struct shell *shell, const struct totem_configuration *config)
+say_departures(struct observer *o, const struct totem_configuration *config)
 {
 	struct text line = TEXT_NEW(LINE_BYTES), unannounced = TEXT_NEW(LINE_BYTES);
 	struct text heard = TEXT_NEW(LINE_BYTES);
@@ -139,8 +139,8 @@ say_departures(struct shell *shell, const struct totem_configuration *config)
 		return;
 	for (size_t i = 0; i < config->left_count; i++) {
 		const struct totem_departure *left = &config->left[i];
-		const bool is_heard = left->silent_ns < shell->config.totem.timing.silence_ns / 2
-		    && is_silent_but_heard(shell, left->node_id, left->how, config->change_ns);
+		const bool is_heard = left->silent_ns < o->config.ring->timing.silence_ns / 2
+		    && is_silent_but_heard(o, left->node_id, left->how, config->change_ns);
 
 		if (left->how == TOTEM_CAUSE_LEFT) {
 			text_add(&line, "Node %" PRIu32 " has announced its leave. ",
@@ -159,44 +159,44 @@ say_departures(struct shell *shell, const struct totem_configuration *config)
 	}
 	text_add(&line, "The change took %.1f ms.", (double) config->change_ns / (double) MS_NS);
 	if (unannounced.len > 0)
-		shell_log_named(shell, LOG_NOTICE, "Failed to receive the leave message. failed:%s",
+		observer_say(o, LOG_NOTICE, "Failed to receive the leave message. failed:%s",
 		    unannounced.str);
-	shell_log_named(shell, LOG_NOTICE, "%s", line.str);
+	observer_say(o, LOG_NOTICE, "%s", line.str);
 	if (heard.len > 0)
-		shell_log_named(shell, LOG_NOTICE, "These nodes were still heard, but their answers"
+		observer_say(o, LOG_NOTICE, "These nodes were still heard, but their answers"
 		    " were missed:%s. Packets are lost or late, or one direction is cut. The fault"
 		    " may be at either end.", heard.str);
 }
 
 bool
-shell_log_configuration(struct shell *shell, const struct totem_configuration *config)
+notices_configuration(struct observer *o, const struct totem_configuration *config)
 {
-	const uint32_t unlogged_count = shell->anew.pending_count;
+	const uint32_t unlogged_count = o->notices.anew.pending_count;
 	struct text line = TEXT_NEW(LINE_BYTES);
 
 	if (config->kind == TOTEM_TRANSITIONAL) {
-		memcpy(shell->moved, config->members,
+		memcpy(o->notices.moved, config->members,
 		    config->member_count * sizeof config->members[0]);
-		shell->moved_count = config->member_count;
+		o->notices.moved_count = config->member_count;
 		return false;
 	}
 	/* A node that no other one accepts, because its id is used twice for example, keeps trying,
 	 * and each attempt ends with a ring of itself. */
-	if (is_alone_anew(shell, config)
-	    && !limiter_due(&shell->anew, shell_now_ns(), ANEW_PAUSE_NS))
+	if (is_alone_anew(o, config)
+	    && !limiter_due(&o->notices.anew, shell_now_ns(), ANEW_PAUSE_NS))
 		return false;
-	if (!shell->failure_logged)
-		say_failure(shell, config);
-	shell->failure_logged = false;
-	say_membership(shell, config);
-	say_departures(shell, config);
-	say_arrivals(shell, config, /* returned= */ true);
-	say_arrivals(shell, config, /* returned= */ false);
+	if (!o->notices.failure_logged)
+		say_failure(o, config);
+	o->notices.failure_logged = false;
+	say_membership(o, config);
+	say_departures(o, config);
+	say_arrivals(o, config, /* returned= */ true);
+	say_arrivals(o, config, /* returned= */ false);
 	text_add(&line, "Members[%zu]:", config->member_count);
 	for (size_t i = 0; i < config->member_count; i++)
 		text_add(&line, " %" PRIu32, config->members[i].node_id);
 	/* Alerts for Corosync 3 expect this subsystem, and nothing after the ids. */
-	shell_log(shell, "QUORUM", LOG_NOTICE, "%s", line.str);
+	observer_log(o, "QUORUM", LOG_NOTICE, "%s", line.str);
 	if (config->left_count == 0)
 		text_add(&line, ". The change (%s) took %.1f ms.",
 		    config->cause == TOTEM_CAUSE_FRAME_SIZE ? "frames too large for a path"
@@ -205,11 +205,12 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 	if (unlogged_count > 0)
 		text_add(&line, "%s %" PRIu32 " earlier rings of this node alone were not logged.",
 		    config->left_count == 0 ? "" : ".", unlogged_count);
-	shell->anew.pending_count = 0;
-	shell_log_named(shell, LOG_NOTICE, "%s", line.str);
-	memcpy(shell->previous, config->members, config->member_count * sizeof config->members[0]);
-	shell->previous_count = config->member_count;
-	shell->moved_count = 0;
+	o->notices.anew.pending_count = 0;
+	observer_say(o, LOG_NOTICE, "%s", line.str);
+	memcpy(o->notices.previous, config->members,
+	    config->member_count * sizeof config->members[0]);
+	o->notices.previous_count = config->member_count;
+	o->notices.moved_count = 0;
 	return true;
 }
 
@@ -230,12 +231,13 @@ notice_pause_ns(enum totem_notice notice)
  * that this node's id is used twice, or that it is not in their list.  One line is enough for
  * that. */
 static uint64_t
-notice_key(const struct shell *shell, const struct totem_output *output)
+notice_key(const struct observer *o, const struct totem_output *output,
+    const struct observer_source *from)
 {
 	enum totem_notice kind = output->notice;
 	uint32_t node = output->node, source = 0;
 
-	if (kind == TOTEM_NOTICE_REFUSED_DUPLICATE && node == shell->config.totem.node_id)
+	if (kind == TOTEM_NOTICE_REFUSED_DUPLICATE && node == o->config.ring->node_id)
 		kind = TOTEM_NOTICE_DUPLICATE_ID;
 	if (kind == TOTEM_NOTICE_DUPLICATE_SEEN || kind == TOTEM_NOTICE_REFUSED_DUPLICATE
 	    || kind == TOTEM_NOTICE_REFUSED_UNLISTED
@@ -243,20 +245,20 @@ notice_key(const struct shell *shell, const struct totem_output *output)
 		node = 0;
 	/* Such a frame has no node id that could be believed. */
 	if ((kind == TOTEM_NOTICE_VERSION || kind == TOTEM_NOTICE_REFUSED_VERSION)
-	    && shell->source != nullptr)
-		source = net_address_hash(shell->source);
+	    && from->address != nullptr)
+		source = net_address_hash(from->address);
 	return hash_add(hash_add(hash_add(HASH_START, kind), node), source);
 }
 
 /* --- other versions of the protocol --- */
 
-static struct shell_stranger *
-stranger_find(struct shell *shell)
+static struct stranger *
+stranger_find(struct observer *o, const struct observer_source *from)
 {
-	for (size_t i = 0; i < SHELL_STRANGERS_MAX; i++) {
-		struct shell_stranger *stranger = &shell->strangers[i];
+	for (size_t i = 0; i < STRANGERS_MAX; i++) {
+		struct stranger *stranger = &o->notices.strangers[i];
 
-		if (stranger->count > 0 && net_address_equal(&stranger->source, shell->source))
+		if (stranger->count > 0 && net_address_equal(&stranger->source, from->address))
 			return stranger;
 	}
 	return nullptr;
@@ -266,68 +268,66 @@ stranger_find(struct shell *shell)
  * frame cannot be checked.  A frame of this version with a damaged version number looks the same.
  * So a source is believed only when it sends several such frames and no valid one between them. */
 static bool
-stranger_believed(struct shell *shell, uint64_t version)
+stranger_believed(struct observer *o, const struct observer_source *from, uint64_t version)
 {
 	/* There are encrypted frames, so it is hardly damage. */
-	uint32_t enough = version == VERSION_SEALED ? 2 : SHELL_STRANGER_COUNT;
-	struct shell_stranger *stranger;
+	uint32_t enough = version == VERSION_SEALED ? 2 : STRANGER_COUNT;
+	struct stranger *stranger;
 
-	if (shell->source == nullptr)
+	if (from->address == nullptr)
 		return false;
-	shell->stranger_seen = true;
-	stranger = stranger_find(shell);
+	o->notices.stranger_seen = true;
+	stranger = stranger_find(o, from);
 	if (stranger == nullptr) {
-		stranger = &shell->strangers[shell->stranger_next++ % SHELL_STRANGERS_MAX];
-		*stranger = (struct shell_stranger) { .source = *shell->source };
+		stranger = &o->notices.strangers[o->notices.stranger_next++ % STRANGERS_MAX];
+		*stranger = (struct stranger) { .source = *from->address };
 	}
-	if (stranger->count < SHELL_STRANGER_COUNT)
+	if (stranger->count < STRANGER_COUNT)
 		stranger->count++;
 	return stranger->count >= enough;
 }
 
 void
-shell_log_heard(struct shell *shell, enum totem_drop drop)
+notices_heard(struct observer *o, const struct observer_source *from, enum totem_drop drop)
 {
 	bool damaged = drop == TOTEM_DROP_SHORT || drop == TOTEM_DROP_MAGIC
 	    || drop == TOTEM_DROP_CHECKSUM;
-	struct shell_stranger *stranger;
+	struct stranger *stranger;
 
-	/* This runs for each datagram, and there has hardly ever been another version. */
-	if (shell->stranger_next == 0)
-		return;
-	stranger = damaged || shell->stranger_seen ? nullptr : stranger_find(shell);
-	shell->stranger_seen = false;
+	stranger = damaged || o->notices.stranger_seen ? nullptr : stranger_find(o, from);
+	o->notices.stranger_seen = false;
 	if (stranger != nullptr)
 		stranger->count = 0;
 }
 
 static void
-say_pause(struct shell *shell, uint64_t late_ns)
+say_pause(struct observer *o, uint64_t late_ns)
 {
-	if (!limiter_due(&shell->pauses, shell_now_ns(), MISTAKE_PAUSE_NS)
-	    && shell_series_repeats(&shell->tally.history.pauses, late_ns, shell_now_ns()))
+	if (!limiter_due(&o->notices.pauses, shell_now_ns(), MISTAKE_PAUSE_NS)
+	    && series_repeats(&o->history.pauses, late_ns, shell_now_ns()))
 		return;
-	if (late_ns >= shell->config.late_warning_ns)
-		shell_log_named(shell, LOG_WARNING, "Corosync main process was not scheduled for"
+	if (late_ns >= o->config.late_warning_ns)
+		observer_say(o, LOG_WARNING, "Corosync main process was not scheduled for"
 		    " %.4f ms (threshold is %.4f ms). Consider token timeout increase.",
 		    (double) late_ns / (double) MS_NS,
-		    (double) shell->config.late_warning_ns / (double) MS_NS);
-	shell_log_named(shell, LOG_NOTICE, "Process pause detected for %" PRIu64 " ms, flushing"
+		    (double) o->config.late_warning_ns / (double) MS_NS);
+	observer_say(o, LOG_NOTICE, "Process pause detected for %" PRIu64 " ms, flushing"
 	    " membership messages.", late_ns / MS_NS);
 }
 
 /* The address that this node has for `node_id` on the link of the datagram.  False: there is none,
  * or the datagram came from it. */
 static bool
-known_address(const struct shell *shell, uint32_t node_id, char text[INET6_ADDRSTRLEN])
+known_address(const struct observer *o, const struct observer_source *from, uint32_t node_id,
+    char text[INET6_ADDRSTRLEN])
 {
-	struct net_address address = shell->config.link[shell->source_link].net.local;
+	struct net_address address = observed_link(o, from->link).net->local;
 
-	if (node_id != shell->config.totem.node_id
-	    && !links_peer_address_on(shell->links, shell->source_link, node_id, &address))
+	if (node_id != o->config.ring->node_id
+	    && !links_peer_address_on(o->config.links, from->link, node_id, &address))
 		return false;
 	if (address.len == 0
-	    || (shell->source != nullptr && net_address_equal(&address, shell->source)))
+	    || (from->address != nullptr && net_address_equal(&address, from->address)))
 		return false;
 	(void) net_address_text(&address, text, INET6_ADDRSTRLEN);
 	return true;
@@ -335,34 +335,35 @@ known_address(const struct shell *shell, uint32_t node_id, char text[INET6_ADDRS
 
 /* A copied machine has the address of the original as well. */
 static bool
-came_from(const struct shell *shell, uint32_t node_id)
+came_from(const struct observer *o, const struct observer_source *from, uint32_t node_id)
 {
 	struct net_address address;
 
-	return shell->source != nullptr
-	    && links_peer_address_on(shell->links, shell->source_link, node_id, &address)
-	    && net_address_equal(&address, shell->source);
+	return from->address != nullptr
+	    && links_peer_address_on(o->config.links, from->link, node_id, &address)
+	    && net_address_equal(&address, from->address);
 }
 
 /* Which id is used twice, and the addresses of both nodes. */
 static void
-duplicate_text(const struct shell *shell, const struct totem_output *output, const char *source,
-    struct text *line)
+duplicate_text(const struct observer *o, const struct totem_output *output,
+    const struct observer_source *from, const char *source, struct text *line)
 {
-	uint32_t own = shell->config.totem.node_id;
+	uint32_t own = o->config.ring->node_id;
 	char text[INET6_ADDRSTRLEN];
 
 	if (output->node == own) {
 		text_add(line, "Two nodes use node id %" PRIu32 ": this one", own);
-		if (known_address(shell, own, text))
+		if (known_address(o, from, own, text))
 			text_add(line, " at %s", text);
 		text_add(line, " and another one at %s. They ignore each other.", source);
-	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_ID && came_from(shell, output->node)) {
+	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_ID
+	    && came_from(o, from, output->node)) {
 		text_add(line, "Two machines have the address %s and use node id %" PRIu32 ", for"
 		    " example because one is a copy of the other.", source, output->node);
 	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_ID) {
 		text_add(line, "Two nodes use node id %" PRIu32 ": one is", output->node);
-		if (known_address(shell, output->node, text))
+		if (known_address(o, from, output->node, text))
 			text_add(line, " at %s", text);
 		else
 			text_add(line, " known");
@@ -395,7 +396,7 @@ version_text(uint64_t version, const char *source, struct text *line)
 
 /* Another node told this one why it ignores it. */
 static void
-refused_text(const struct shell *shell, const struct totem_output *output, const char *source,
+refused_text(const struct observer *o, const struct totem_output *output, const char *source,
     struct text *line)
 {
 	if (output->notice == TOTEM_NOTICE_REFUSED_CLUSTER)
@@ -414,7 +415,7 @@ refused_text(const struct shell *shell, const struct totem_output *output, const
 		text_add(line, "Node %" PRIu32 " at %s ignores this node, because its node list has"
 		    " no node %" PRIu32 ". If this node was removed from the cluster, stop corosync"
 		    " here. Otherwise compare nodelist in corosync.conf on both nodes.",
-		    output->node, source, shell->config.totem.node_id);
+		    output->node, source, o->config.ring->node_id);
 }
 
 static void
@@ -451,14 +452,14 @@ slow_text(const struct totem_output *output, struct text *line)
 }
 
 static void
-notice_text(const struct shell *shell, const struct totem_output *output, const char *source,
-    struct text *line)
+notice_text(const struct observer *o, const struct totem_output *output,
+    const struct observer_source *from, const char *source, struct text *line)
 {
 	switch (output->notice) {
 	case TOTEM_NOTICE_DUPLICATE_ID:
 	case TOTEM_NOTICE_DUPLICATE_SEEN:
 	case TOTEM_NOTICE_REFUSED_DUPLICATE:
-		duplicate_text(shell, output, source, line);
+		duplicate_text(o, output, from, source, line);
 		break;
 	case TOTEM_NOTICE_CLUSTER:
 		text_add(line, "Frames of another cluster come from %s (its node %" PRIu32 ") and"
@@ -477,7 +478,7 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_REFUSED_VERSION:
 	case TOTEM_NOTICE_REFUSED_UNLISTED:
 	case TOTEM_NOTICE_REFUSED_OUTDATED:
-		refused_text(shell, output, source, line);
+		refused_text(o, output, source, line);
 		break;
 	case TOTEM_NOTICE_OUTDATED:
 		text_add(line, "Node %" PRIu32 " stays out of the cluster, because its"
@@ -490,13 +491,13 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		    PRIu64 "ms).", output->value / MS_NS);
 		break;
 	case TOTEM_NOTICE_CONDEMNED:
-		condemned_text(shell, output->node, (enum totem_cause) output->value, line);
+		condemned_text(o, output->node, (enum totem_cause) output->value, line);
 		break;
 	case TOTEM_NOTICE_FAILED_TO_RECEIVE:
 	case TOTEM_NOTICE_NOT_RECEIVED:
 	case TOTEM_NOTICE_NOT_SENT:
 	case TOTEM_NOTICE_ACCUSED:
-		shell_missing_text(shell, output, line);
+		notices_missing_text(o, output, line);
 		break;
 	case TOTEM_NOTICE_PARTIAL:
 	case TOTEM_NOTICE_LOSSY:
@@ -507,7 +508,7 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_PACE:
 		slow_text(output, line);
 		break;
-	case TOTEM_NOTICE_PATH_DOWN:	/* shell_paths.c logs these six */
+	case TOTEM_NOTICE_PATH_DOWN:	/* paths.c logs these six */
 	case TOTEM_NOTICE_PATH_UP:
 	case TOTEM_NOTICE_PATH_LOSSY:
 	case TOTEM_NOTICE_PATH_SOUND:
@@ -521,31 +522,32 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 }
 
 void
-shell_log_notice(struct shell *shell, const struct totem_output *output)
+notices_say(struct observer *o, const struct totem_output *output,
+    const struct observer_source *from)
 {
 	char address[INET6_ADDRSTRLEN] = "a node";
 	struct text line = TEXT_NEW(LINE_BYTES);
 	struct limiter *limiter;
 
 	if (output->notice == TOTEM_NOTICE_PAUSED) {
-		say_pause(shell, output->value);
+		say_pause(o, output->value);
 		return;
 	}
 	if ((output->notice == TOTEM_NOTICE_VERSION
 	    || output->notice == TOTEM_NOTICE_REFUSED_VERSION)
-	    && !stranger_believed(shell, output->value))
+	    && !stranger_believed(o, from, output->value))
 		return;
-	limiter = limiter_of(shell->notices, SHELL_NOTICES_MAX, notice_key(shell, output));
+	limiter = limiter_of(o->notices.kinds, NOTICES_MAX, notice_key(o, output, from));
 	if (!limiter_due(limiter, shell_now_ns(), notice_pause_ns(output->notice)))
 		return;
-	if (shell->source != nullptr)
-		(void) net_address_text(shell->source, address, sizeof address);
-	notice_text(shell, output, address, &line);
+	if (from->address != nullptr)
+		(void) net_address_text(from->address, address, sizeof address);
+	notice_text(o, output, from, address, &line);
 	if (output->notice == TOTEM_NOTICE_CONDEMNED || output->notice == TOTEM_NOTICE_TOKEN_LOST)
-		shell->failure_logged = true;
+		o->notices.failure_logged = true;
 	if (limiter->left_out_count > 0)
 		text_add(&line, " (%" PRIu32 " more such lines were left out.)",
 		    limiter->left_out_count);
 	if (line.len > 0)
-		shell_log_named(shell, LOG_WARNING, "%s", line.str);
+		observer_say(o, LOG_WARNING, "%s", line.str);
 }

@@ -12,7 +12,7 @@
 #include "exec/log/log.h"
 #include "exec/os/state_file.h"
 #include "exec/os/work.h"
-#include "exec/ring/silences_file.h"
+#include "exec/state/silences_file.h"
 
 #define NAME		"ring-silences"		/* Engines cannot use such a name. */
 #define USUAL_MS	UINT64_C(3600000)	/* of watching between two writes */

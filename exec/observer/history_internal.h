@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The state of shell_history.c, and its parts that run for each token and frame.
+ * The state of history.c, and its parts that run for each token and frame.
  */
-#ifndef CORE_SHELL_HISTORY_H
-#define CORE_SHELL_HISTORY_H
-#include "exec/ring/shell.h"
+#ifndef OBSERVER_HISTORY_H
+#define OBSERVER_HISTORY_H
+#include "exec/observer/observer.h"
 
-#define SHELL_HEARD_MAX		251u	/* a prime, so that ids like 100 and 356 differ */
-#define SHELL_TOKEN_LATE_NS	UINT64_C(60000000)	/* longer than an idle token rests */
-#define SHELL_SERIES_GAP_NS	UINT64_C(5000000000)	/* a longer one ends a series */
-#define SHELL_SERIES_FIRST	16u
+#define HEARD_MAX		251u	/* a prime, so that ids like 100 and 356 differ */
+#define TOKEN_LATE_NS	UINT64_C(60000000)	/* longer than an idle token rests */
+#define SERIES_GAP_NS	UINT64_C(5000000000)	/* a longer one ends a series */
+#define SERIES_FIRST	16u
 
-struct shell_told {		/* by shell_health.c */
+struct told {		/* by health.c */
 	uint32_t value;
 	uint64_t full_ns;	/* from then on a whole burst may be told again */
 };
 
-struct shell_series {		/* events of one kind that follow each other closely */
+struct series {		/* events of one kind that follow each other closely */
 	uint64_t count, last_ns, recorded_ns, longest_ns;
 };
 
-/* A node that is or was a member.  It has the place node_id % SHELL_HEARD_MAX. */
-struct shell_heard {
+/* A node that is or was a member.  It has the place node_id % HEARD_MAX. */
+struct heard {
 	uint32_t node_id;
 	bool member, was_member;	/* now, and when messages were last delivered */
 	bool strange;			/* it is recorded that it has another key */
@@ -37,18 +37,18 @@ struct shell_heard {
 	uint64_t alive_ns;		/* its last sign of life, which may be the token */
 	uint64_t quiet_ns;		/* a long silence that is yet to be told; or 0 */
 	uint64_t quiet_after_ns;	/* the alive_ns of the last such silence */
-	struct shell_series quiets;
+	struct series quiets;
 	bool missed;			/* it was silent when it left, and still is */
 	uint64_t outage_ns;		/* when it was last missed on all links; 0: never */
-	struct shell_loss {		/* a measurement that may only show that outage */
+	struct loss {		/* a measurement that may only show that outage */
 		uint32_t permille;	/* 0: none waits to be logged */
 		uint64_t at_ns;
 	} unconfirmed[TOTEM_LINKS_MAX];
-	struct shell_told verdict, bridge;
+	struct told verdict, bridge;
 	uint64_t bridge_ns;		/* when the bridge last was the one that is told */
 };
 
-struct shell_history {
+struct history {
 	bool flows;			/* there is a ring, and its engines are active */
 	size_t member_count;
 	uint64_t flow_ns;		/* a frame was delivered, or none was waiting */
@@ -70,73 +70,72 @@ struct shell_history {
 	uint64_t quiet_ns;		/* a silence of this length is told */
 	uint64_t quiet_look_ns;		/* no silence reaches it before */
 	uint64_t awake_ns;		/* this node has listened since then */
-	struct shell_series pauses, stalls, bypasses, quiets;
-	struct shell_heard heard[SHELL_HEARD_MAX];
+	struct series pauses, stalls, bypasses, quiets;
+	struct heard heard[HEARD_MAX];
 };
 
 /* Counts the present silence of one member, or of all. */
-void shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns);
-void shell_history_silences(struct shell_history *h, uint64_t now_ns);
+void history_silence(struct history *h, struct heard *heard, uint64_t now_ns);
+void history_silences(struct history *h, uint64_t now_ns);
 /* A node that was missed is heard. */
-void shell_history_return(struct shell_heard *heard, uint64_t now_ns);
+void history_return(struct heard *heard, uint64_t now_ns);
 /* Records the stop of delivery that ends now. */
-void shell_history_stall(struct shell_history *h, uint64_t now_ns);
+void history_stall(struct history *h, uint64_t now_ns);
 /* The token bypasses this node from now on.  0: none. */
-void shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns);
+void history_bypass(struct history *h, uint32_t node_id, uint64_t now_ns);
 /* Records the names of the nodes again if they have changed. */
-void shell_history_reloaded(struct shell *shell);
+void history_reloaded(struct observer *o);
 /* The ring state has changed. */
-void shell_history_state(struct shell_history *h, uint64_t now_ns);
+void history_state(struct history *h, uint64_t now_ns);
 /* Takes a regular configuration. */
-void shell_history_configuration(struct shell *shell, const struct totem_configuration *config);
-void shell_history_path(struct shell *shell, const struct totem_output *output);
-/* To be called at the end of each turn, when the timer is set.  `active`: the engines are.
- * Returns the length of the pause that has ended, or 0. */
-uint64_t shell_history_turn(struct shell *shell, uint64_t now_ns, bool active);
+void history_configuration(struct observer *o, const struct totem_configuration *config);
+void history_path(struct observer *o, const struct totem_output *output);
+/* See observer_turn().  Returns the length of the pause that has ended, or 0. */
+uint64_t history_turn(struct observer *o, uint64_t now_ns, uint64_t due_ns, bool active);
 /* A frame cannot be decrypted.  If it is due, the caller finds its node and reports that. */
-bool shell_history_stranger_due(struct shell *shell, uint64_t now_ns);
-void shell_history_stranger(struct shell *shell, uint32_t node_id, enum crypto_verdict why);
+bool history_stranger_due(struct observer *o, uint64_t now_ns);
+void history_stranger(struct observer *o, uint32_t node_id, enum crypto_verdict why);
 
 /* Whether an event that ends now is only one more of a long series. */
 static inline bool
-shell_series_repeats(const struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
+series_repeats(const struct series *series, uint64_t length_ns, uint64_t now_ns)
 {
-	return series->count > SHELL_SERIES_FIRST && length_ns <= series->longest_ns / 4 * 5
-	    && now_ns <= series->last_ns + length_ns + SHELL_SERIES_GAP_NS;
+	return series->count > SERIES_FIRST && length_ns <= series->longest_ns / 4 * 5
+	    && now_ns <= series->last_ns + length_ns + SERIES_GAP_NS;
 }
 
 static inline void
-shell_history_flow(struct shell_history *h, uint64_t now_ns)
+history_flow(struct history *h, uint64_t now_ns)
 {
 	if (!h->flows)
 		return;
 	if (now_ns > h->flow_ns + h->stall_ns && h->member_count > 1)
-		shell_history_stall(h, now_ns);
+		history_stall(h, now_ns);
 	h->flow_ns = now_ns;
 }
 
 /* `complete`: all members have all frames. */
 static inline void
-shell_history_token(struct shell_history *h, uint64_t now_ns, bool complete)
+history_token(struct history *h, uint64_t now_ns, bool complete)
 {
-	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS)
-		shell_history_silences(h, now_ns);
+	if (now_ns > h->token_ns + TOKEN_LATE_NS)
+		history_silences(h, now_ns);
 	h->token_ns = now_ns;
 	if (complete)
-		shell_history_flow(h, now_ns);
+		history_flow(h, now_ns);
 }
 
 static inline void
-shell_history_heard(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
+history_heard(struct history *h, uint32_t node_id, uint64_t now_ns)
 {
-	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+	struct heard *heard = &h->heard[node_id % HEARD_MAX];
 
 	if (heard->node_id != node_id)
 		return;
-	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS || node_id == h->bypassed)
-		shell_history_silence(h, heard, now_ns);
+	if (now_ns > h->token_ns + TOKEN_LATE_NS || node_id == h->bypassed)
+		history_silence(h, heard, now_ns);
 	if (heard->missed)
-		shell_history_return(heard, now_ns);
+		history_return(heard, now_ns);
 	heard->at_ns = now_ns;
 }
 #endif

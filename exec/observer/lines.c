@@ -8,13 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 const char *
-shell_node_name(const struct shell *shell, uint32_t node_id)
+observed_name(const struct observer *o, uint32_t node_id)
 {
-	const char *name = shell->config.name == nullptr ? nullptr
-	    : shell->config.name(shell->config.host, node_id);
+	const char *name = o->config.name == nullptr ? nullptr
+	    : o->config.name(o->config.host, node_id);
 
 	return name != nullptr && name[0] != '\0' ? name : nullptr;
 }
@@ -22,11 +22,11 @@ shell_node_name(const struct shell *shell, uint32_t node_id)
 /* "node 2" becomes "node 2 (two)", and "node 2 (silent)" becomes "node 2 (two, silent)".  An id at
  * the end of parentheses only remarks on an address, and may be one of another cluster. */
 void
-shell_text_named(const struct shell *shell, const char *text, size_t head,
-    char line[SHELL_LINE_BYTES])
+observer_text_named(const struct observer *o, const char *text, size_t head,
+    char line[OBSERVER_LINE_BYTES])
 {
 	const char *const limit = text + head;
-	struct text named = text_begin(line, SHELL_LINE_BYTES);
+	struct text named = text_begin(line, OBSERVER_LINE_BYTES);
 	char *end;
 
 	for (const char *at = text; (at = strstr(at, "ode ")) != nullptr && at < limit;) {
@@ -36,7 +36,7 @@ shell_text_named(const struct shell *shell, const char *text, size_t head,
 		at += strlen("ode ");
 		if (!isdigit((unsigned char) *at))
 			continue;
-		name = shell_node_name(shell, (uint32_t) strtoul(at, &end, 10));
+		name = observed_name(o, (uint32_t) strtoul(at, &end, 10));
 		if (name == nullptr || *end == ')')
 			continue;
 		remark = strncmp(end, " (", 2) == 0;
@@ -47,26 +47,26 @@ shell_text_named(const struct shell *shell, const char *text, size_t head,
 }
 
 void
-shell_log(const struct shell *shell, const char *subsystem, int priority, const char *format, ...)
+observer_log(const struct observer *o, const char *subsystem, int priority, const char *format, ...)
 {
-	char text[SHELL_LINE_BYTES];
+	char text[OBSERVER_LINE_BYTES];
 	va_list arguments;
 
 	va_start(arguments, format);
 	(void) vsnprintf(text, sizeof text, format, arguments);
 	va_end(arguments);
-	shell->config.log(shell->config.host, subsystem, priority, text);
+	o->config.log(o->config.host, subsystem, priority, text);
 }
 
 void
-shell_log_named(const struct shell *shell, int priority, const char *format, ...)
+observer_say(const struct observer *o, int priority, const char *format, ...)
 {
-	char text[SHELL_LINE_BYTES], line[SHELL_LINE_BYTES];
+	char text[OBSERVER_LINE_BYTES], line[OBSERVER_LINE_BYTES];
 	va_list arguments;
 
 	va_start(arguments, format);
 	(void) vsnprintf(text, sizeof text, format, arguments);
 	va_end(arguments);
-	shell_text_named(shell, text, strlen(text), line);
-	shell->config.log(shell->config.host, "TOTEM", priority, line);
+	observer_text_named(o, text, strlen(text), line);
+	o->config.log(o->config.host, "TOTEM", priority, line);
 }

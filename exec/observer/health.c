@@ -8,7 +8,7 @@
 #include <syslog.h>
 
 #include "exec/log/recorder.h"
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 #define LOOK_NS		(200 * MS_NS)
 #define STEADY_NS	(500 * MS_NS)	/* of a bridge */
@@ -18,7 +18,7 @@
 
 /* Whether to tell this value now.  The value 0 is the end of the fault, which is always told. */
 static bool
-is_due(struct shell_told *told, uint32_t value, uint64_t now_ns)
+is_due(struct told *told, uint32_t value, uint64_t now_ns)
 {
 	if (value == told->value
 	    || (value != 0 && told->full_ns > now_ns + (BURST - 1) * REFILL_NS))
@@ -30,11 +30,11 @@ is_due(struct shell_told *told, uint32_t value, uint64_t now_ns)
 }
 
 static void
-verdict_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+verdict_look(struct observer *o, struct heard *heard, uint64_t now_ns)
 {
 	const uint32_t id = heard->node_id;
-	const struct totem_health health = totem_peer(shell->totem, id).health;
-	const bool has_just_changed = now_ns < shell->tally.history.changing_ns + PROOF_NS;
+	const struct totem_health health = totem_peer(o->totem, id).health;
+	const bool has_just_changed = now_ns < o->history.changing_ns + PROOF_NS;
 
 	/* No answers are judged during a change, so a verdict may lapse in a long one. */
 	if (health.verdict == TOTEM_SOUND && heard->member && has_just_changed)
@@ -44,7 +44,7 @@ verdict_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 	if (health.verdict != TOTEM_SOUND) {
 		record_event(&recorder_history, SITE_SICK, now_ns, id, now_ns - health.first_ns,
 		    health.verdict);
-		shell_log_named(shell, LOG_WARNING, "Node %" PRIu32 "%s holds up the ring: its "
+		observer_say(o, LOG_WARNING, "Node %" PRIu32 "%s holds up the ring: its "
 		    "answers are lost or late. Look at its load and at the network.", id,
 		    health.verdict == TOTEM_SICK ? "" : ", or the path between it and this node,");
 		return;
@@ -52,33 +52,33 @@ verdict_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 	record_event(&recorder_history, SITE_SICK_ENDED, now_ns, id,
 	    health.last_ns == 0 ? 0 : now_ns - health.last_ns);
 	if (heard->member)
-		shell_log_named(shell, LOG_NOTICE, "Node %" PRIu32 " no longer holds up the ring.",
+		observer_say(o, LOG_NOTICE, "Node %" PRIu32 " no longer holds up the ring.",
 		    id);
 }
 
 /* Totem reports a dead link only beside one that works. */
 static void
-links_tell(struct shell *shell, struct shell_heard *heard, bool bridged)
+links_tell(struct observer *o, struct heard *heard, bool bridged)
 {
 	for (uint8_t link = 0; link < NET_LINKS_MAX; link++) {
-		const struct totem_path path = totem_path(shell->totem, heard->node_id, link);
+		const struct totem_path path = totem_path(o->totem, heard->node_id, link);
 		const uint8_t bit = (uint8_t) (1u << link);
 
 		if (bridged == ((heard->bridged & bit) != 0) || (heard->down & bit) != 0
 		    || path.state != (bridged ? TOTEM_PATH_DOWN : TOTEM_PATH_UP))
 			continue;
 		heard->bridged ^= bit;
-		(void) shell_paths_notice(shell, &(struct totem_output) { .node = heard->node_id,
+		(void) paths_notice(o, &(struct totem_output) { .node = heard->node_id,
 		    .notice = bridged ? TOTEM_NOTICE_PATH_DOWN : TOTEM_NOTICE_PATH_UP,
 		    .link = link });
 	}
 }
 
 static void
-bridge_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+bridge_look(struct observer *o, struct heard *heard, uint64_t now_ns)
 {
-	const uint32_t id = heard->node_id, own = shell->config.totem.node_id;
-	const uint32_t bridge = heard->member ? totem_peer(shell->totem, id).bridge : 0;
+	const uint32_t id = heard->node_id, own = o->config.ring->node_id;
+	const uint32_t bridge = heard->member ? totem_peer(o->totem, id).bridge : 0;
 
 	if (bridge == heard->bridge.value || heard->bridge_ns == 0)
 		heard->bridge_ns = now_ns;
@@ -88,28 +88,28 @@ bridge_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 	    now_ns - heard->bridge_ns, bridge);
 	heard->bridge_ns = now_ns;
 	if (heard->member)
-		links_tell(shell, heard, bridge != 0);
+		links_tell(o, heard, bridge != 0);
 	if (bridge != 0)
-		shell_log_named(shell, LOG_WARNING, "Packets from node %" PRIu32 " do not reach "
+		observer_say(o, LOG_WARNING, "Packets from node %" PRIu32 " do not reach "
 		    "node %" PRIu32 ". Node %" PRIu32 " passes them on.", own, id, bridge);
 	else if (heard->member)
-		shell_log_named(shell, LOG_NOTICE, "Packets from node %" PRIu32 " to node %" PRIu32
+		observer_say(o, LOG_NOTICE, "Packets from node %" PRIu32 " to node %" PRIu32
 		    " take the direct path again.", own, id);
 }
 
 void
-shell_health_turn(struct shell *shell, uint64_t now_ns)
+health_turn(struct observer *o, uint64_t now_ns)
 {
-	struct shell_heard *heard = shell->tally.history.heard;
+	struct heard *heard = o->history.heard;
 
-	shell->health_ns = now_ns + LOOK_NS;
-	if (!shell->tally.history.flows)
-		shell->tally.history.changing_ns = now_ns;
-	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+	o->health_ns = now_ns + LOOK_NS;
+	if (!o->history.flows)
+		o->history.changing_ns = now_ns;
+	for (size_t i = 0; i < HEARD_MAX; i++) {
 		if (heard[i].node_id == 0)
 			continue;
-		verdict_look(shell, &heard[i], now_ns);
-		bridge_look(shell, &heard[i], now_ns);
-		shell_paths_look(shell, &heard[i], now_ns);
+		verdict_look(o, &heard[i], now_ns);
+		bridge_look(o, &heard[i], now_ns);
+		paths_loss_look(o, &heard[i], now_ns);
 	}
 }

@@ -6,7 +6,7 @@
  */
 #ifndef CORE_PROMISES_H
 #define CORE_PROMISES_H
-#include "exec/ring/holders_file.h"
+#include "exec/state/holders_file.h"
 
 struct promises_file;
 

@@ -15,7 +15,7 @@
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/os/state_file.h"
-#include "exec/ring/holders_file.h"
+#include "exec/state/holders_file.h"
 
 #define NAME		"ring-promises"		/* Engines cannot use such a name. */
 #define NONE		"none\n"

@@ -12,10 +12,9 @@
 #include <corosync/util/units.h>
 
 #include "exec/log/record_sites.h"
-#include "exec/ring/shell_internal.h"
 #include "test/support/libcheck.h"
+#include "test/support/observed.h"
 
-static struct shell shell;
 static char log_text[4096];		/* all log lines since it was cleared */
 static uint64_t clock_ns;
 
@@ -36,8 +35,8 @@ on_log(void *, const char *, int, const char *text)
 static void
 setup(void)
 {
-	shell = (struct shell) { .config.log = on_log };
-	ck_assert_int_eq(links_new(&shell.links), 0);
+	observed_reset(on_log);
+	ck_assert_int_eq(links_new(&o.config.links), 0);
 	clock_ns = 1000 * SEC_NS;
 	log_text[0] = '\0';
 }
@@ -45,7 +44,7 @@ setup(void)
 static void
 teardown(void)
 {
-	shell.links = links_free(shell.links);
+	o.config.links = links_free(o.config.links);
 }
 
 /* Changes the ring.  The nodes in `moved` come from the previous ring, and `now` contains all
@@ -66,7 +65,7 @@ change(const char *moved, const char *now)
 		for (size_t i = 0; i < config.member_count; i++)
 			member[i] = (struct totem_member) { (uint32_t) (digits[i] - '0'), 7 };
 		log_text[0] = '\0';
-		shell_log_configuration(&shell, &config);
+		notices_configuration(&o, &config);
 	}
 }
 
@@ -78,13 +77,13 @@ on_name(void *, uint32_t node_id)
 
 START_TEST(names_stand_beside_ids)
 {
-	shell.config.name = on_name;
+	o.config.name = on_name;
 	change("1", "1");
 	change("1", "123");
 	ck_assert_ptr_nonnull(strstr(log_text, " was formed. Members joined: 2 3\n"
 	    "These nodes have joined: 2 (100%s node 1).\nMembers[3]: 1 2 3\n"));
 	log_text[0] = '\0';
-	shell_log_named(&shell, 0, "Node 2 and node 3 have node id 1 (its node 1): node 1 (left)");
+	observer_say(&o, 0, "Node 2 and node 3 have node id 1 (its node 1): node 1 (left)");
 	ck_assert_str_eq(log_text, "Node 2 (100%s node 1) and node 3 have node id 1 (its node 1): "
 	    "node 1 (one, left)\n");
 }
@@ -120,11 +119,11 @@ silent_node_leaves(uint64_t unheard_ns, uint64_t counted_ns)
 	const struct totem_configuration config = { .kind = TOTEM_REGULAR, .members = &member,
 	    .member_count = 1, .left = &left, .left_count = 1 };
 
-	shell.config.totem.timing.silence_ns = 4 * SEC_NS;
-	shell.tally.history.heard[3] = (struct shell_heard) { .node_id = 3, .at_ns = clock_ns };
+	driver.ring.timing.silence_ns = 4 * SEC_NS;
+	o.history.heard[3] = (struct heard) { .node_id = 3, .at_ns = clock_ns };
 	clock_ns += unheard_ns;
-	shell_log_notice(&shell, &notice);
-	(void) shell_log_configuration(&shell, &config);
+	notices_say(&o, &notice, &(struct observer_source) {});
+	(void) notices_configuration(&o, &config);
 }
 
 START_TEST(a_node_that_is_heard_is_not_called_silent)
@@ -162,9 +161,9 @@ static const char *
 rule_line(enum totem_trace_kind kind, struct totem_reason reason)
 {
 	log_text[0] = '\0';
-	shell_rules_record(&shell.tally.rules,
+	rules_record(&o.rules,
 	    &(struct totem_trace) { .kind = kind, .node = 3, .reason = &reason });
-	shell_rules_log(&shell);
+	rules_log(&o);
 	return log_text;
 }
 
@@ -220,9 +219,9 @@ form_alone_again(void)
 
 	log_text[0] = '\0';
 	config.kind = TOTEM_TRANSITIONAL;
-	(void) shell_log_configuration(&shell, &config);
+	(void) notices_configuration(&o, &config);
 	config.kind = TOTEM_REGULAR;
-	ck_assert_int_eq(shell_log_configuration(&shell, &config), log_text[0] != '\0');
+	ck_assert_int_eq(notices_configuration(&o, &config), log_text[0] != '\0');
 	return log_text[0] != '\0';
 }
 
@@ -275,10 +274,9 @@ old_release(uint8_t node)
 	struct net_address source = source_of(node);
 
 	log_text[0] = '\0';
-	shell.source = &source;
-	shell_log_notice(&shell, &(struct totem_output) { .kind = TOTEM_NOTICE,
-	    .notice = TOTEM_NOTICE_OLD_RELEASE, .node = node });
-	shell.source = nullptr;
+	notices_say(&o, &(struct totem_output) { .kind = TOTEM_NOTICE,
+	    .notice = TOTEM_NOTICE_OLD_RELEASE, .node = node },
+	    &(struct observer_source) { &source, 0 });
 	return log_text;
 }
 
@@ -302,11 +300,10 @@ other_version(uint8_t last, enum totem_notice notice)
 	struct totem_output output = { .kind = TOTEM_NOTICE, .notice = notice, .value = 9 };
 
 	log_text[0] = '\0';
-	shell.source = &source;
-	shell_log_notice(&shell, &output);
-	shell_log_heard(&shell, notice == TOTEM_NOTICE_VERSION ? TOTEM_DROP_VERSION
+	notices_say(&o, &output, &(struct observer_source) { &source, 0 });
+	notices_heard(&o, &(struct observer_source) { &source, 0 },
+	    notice == TOTEM_NOTICE_VERSION ? TOTEM_DROP_VERSION
 	    : TOTEM_ACCEPTED);
-	shell.source = nullptr;
 	return log_text[0] != '\0';
 }
 
@@ -315,9 +312,8 @@ heard(uint8_t last, enum totem_drop drop)
 {
 	struct net_address source = source_of(last);
 
-	shell.source = &source;
-	shell_log_heard(&shell, drop);
-	shell.source = nullptr;
+	notices_heard(&o, &(struct observer_source) { &source, 0 },
+	    drop);
 }
 
 /* A single flipped bit must not be reported as another version.  The loop index selects the
@@ -333,7 +329,7 @@ START_TEST(versions_are_reported_after_several_frames)
 			heard(2, i % 8 == 3 ? TOTEM_ACCEPTED : TOTEM_DROP_STALE);
 	}
 	/* Damaged frames and frames of other nodes say nothing about this node. */
-	for (unsigned int i = 1; i < SHELL_STRANGER_COUNT; i++) {
+	for (unsigned int i = 1; i < STRANGER_COUNT; i++) {
 		ck_assert(!other_version(3, notice));
 		ck_assert(i > 2 || !other_version(4, notice));
 		heard(3, TOTEM_DROP_CHECKSUM);
@@ -365,11 +361,9 @@ claimed(uint8_t last, enum totem_notice notice, uint32_t node)
 	struct totem_output output = { .kind = TOTEM_NOTICE, .notice = notice, .node = node };
 
 	log_text[0] = '\0';
-	shell.config.totem.node_id = 2;
-	shell.config.link[0].net.local = source_of(2);
-	shell.source = &source;
-	shell_log_notice(&shell, &output);
-	shell.source = nullptr;
+	driver.ring.node_id = 2;
+	driver.net[0].local = source_of(2);
+	notices_say(&o, &output, &(struct observer_source) { &source, 0 });
 	return log_text;
 }
 
@@ -442,10 +436,10 @@ path_line(enum totem_notice notice, uint64_t value)
 	    .link = 1, .value = value };
 
 	log_text[0] = '\0';
-	shell.config.totem.node_id = 1;
-	shell.config.link[1].net.local = source_of(11);
-	ck_assert_int_eq(links_peer_set(shell.links, 1, &peer), 0);
-	ck_assert_int_eq(shell_paths_notice(&shell, &output), notice != TOTEM_NOTICE_PACE);
+	driver.ring.node_id = 1;
+	driver.net[1].local = source_of(11);
+	ck_assert_int_eq(links_peer_set(o.config.links, 1, &peer), 0);
+	ck_assert_int_eq(paths_notice(&o, &output), notice != TOTEM_NOTICE_PACE);
 	return log_text;
 }
 
@@ -489,16 +483,16 @@ START_TEST(loss_after_an_outage_needs_a_second_measurement)
 		{ 100, 4, "Link 1 loses 10 % of the packets " WAY ADDRESSES "\n" },
 		{ 200, 30, "Link 1 loses 20 % of the packets " WAY ADDRESSES "\n" },
 	};
-	struct shell_heard *heard = &shell.tally.history.heard[3];
+	struct heard *heard = &o.history.heard[3];
 
-	*heard = (struct shell_heard) { .node_id = 3, .outage_ns = clock_ns };
+	*heard = (struct heard) { .node_id = 3, .outage_ns = clock_ns };
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 1),
 	    "Link 1 " WAY " is down" ADDRESSES " Link 0 works again.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_LOSSY, 200), "");
 	measured_permille = second[_i].permille;
 	clock_ns += second[_i].after_s * SEC_NS;
-	shell_paths_look(&shell, heard, clock_ns);
-	shell_paths_look(&shell, heard, clock_ns);
+	paths_loss_look(&o, heard, clock_ns);
+	paths_loss_look(&o, heard, clock_ns);
 	ck_assert_str_eq(log_text, second[_i].line);
 	ck_assert_int_eq(*path_line(TOTEM_NOTICE_PATH_SOUND, 0) != '\0', *second[_i].line != '\0');
 }
@@ -521,7 +515,7 @@ verdict_lines(enum totem_verdict verdict, unsigned int seconds)
 	health.verdict = verdict;
 	log_text[0] = '\0';
 	for (unsigned int i = 0; i < 5 * seconds; i++)
-		shell_health_turn(&shell, clock_ns += SEC_NS / 5);
+		health_turn(&o, clock_ns += SEC_NS / 5);
 	return log_text;
 }
 
@@ -530,12 +524,12 @@ static const char begins[] = "Node 3 holds up the ring: its answers are lost or 
 
 START_TEST(a_change_of_the_ring_cures_no_member)
 {
-	shell.tally.history.heard[3] = (struct shell_heard) { .node_id = 3, .member = true };
+	o.history.heard[3] = (struct heard) { .node_id = 3, .member = true };
 	ck_assert_str_eq(verdict_lines(TOTEM_SICK, 1), begins);
 	for (int i = 0; i < 2; i++) {
-		shell.tally.history.flows = false;
+		o.history.flows = false;
 		ck_assert_str_eq(verdict_lines(TOTEM_SOUND, 10), "");
-		shell.tally.history.flows = true;
+		o.history.flows = true;
 		ck_assert_str_eq(verdict_lines(TOTEM_SOUND, 2), "");
 		ck_assert_str_eq(verdict_lines(i == 0 ? TOTEM_SICK : TOTEM_SOUND, 2),
 		    i == 0 ? "" : ends);
@@ -545,8 +539,8 @@ END_TEST
 
 START_TEST(a_fault_that_comes_and_goes_is_logged_seldom)
 {
-	shell.tally.history.flows = true;
-	shell.tally.history.heard[3] = (struct shell_heard) { .node_id = 3, .member = true };
+	o.history.flows = true;
+	o.history.heard[3] = (struct heard) { .node_id = 3, .member = true };
 	for (int i = 0; i < 14; i++) {
 		ck_assert_str_eq(verdict_lines(TOTEM_SICK, 4), i < 8 ? begins : "");
 		ck_assert_str_eq(verdict_lines(TOTEM_SOUND, 4), i < 8 ? ends : "");
@@ -558,8 +552,8 @@ END_TEST
 int
 main(void)
 {
-	Suite *suite = suite_create("shell_log");
-	TCase *tc = tcase_create("shell_log");
+	Suite *suite = suite_create("notices");
+	TCase *tc = tcase_create("notices");
 	SRunner *runner = srunner_create(suite);
 	int failed;
 

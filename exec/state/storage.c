@@ -9,12 +9,11 @@
 #include <sys/param.h>
 #include <syslog.h>
 
+#include "exec/log/log.h"
 #include "exec/os/state_file.h"
 #include "exec/os/work.h"
-#include "exec/ring/holders_file.h"
-#include "exec/ring/promises.h"
-#include "exec/ring/shell_internal.h"
-#include "exec/ring/state.h"
+#include "exec/state/state.h"
+#include "exec/state/storage.h"
 
 #define RETRY_FIRST_NS	UINT64_C(500000000)
 #define RETRY_LAST_NS	(64 * RETRY_FIRST_NS)
@@ -35,9 +34,9 @@ struct storage_write {
 /* What the disk has is safe without the last write, so the end need not wait long for it. */
 static struct work_queue queue = { .threads_max = 1, .stays = true, .finish_ms = 2000 };
 
-/* The last writes outlive the shell. */
 static struct {
-	struct shell *shell;
+	struct storage_user user;			/* without a context it has ended */
+	int error;
 	struct storage_values wanted;
 	bool number_due, holders_due, writing;
 	bool has_answered;				/* to a write of the number */
@@ -50,68 +49,60 @@ static struct {
 static void write_next(void);
 
 static void
-timer_stop(struct shell *shell, qb_loop_timer_handle *timer)
+timer_stop(qb_loop_timer_handle *timer)
 {
 	if (*timer != 0)
-		(void) qb_loop_timer_del(shell->config.loop, *timer);
+		(void) qb_loop_timer_del(disk.user.loop, *timer);
 	*timer = 0;
 }
 
 static void
-storage_say(struct shell *shell, int error)
+storage_say(int error)
 {
-	if (error != shell->storage_error && shell->config.storage != nullptr)
-		shell->config.storage(shell->config.host, error);
-	shell->storage_error = error;
-}
-
-static void
-number_grant(struct shell *shell, uint64_t ring_seq)
-{
-	totem_reserved(shell->totem, shell_now_ns(), ring_seq);
-	shell_wake(shell);
-	shell_turned(shell);
+	if (error != disk.error)
+		disk.user.error_changed(disk.user.context, error);
+	disk.error = error;
 }
 
 /* A disk that hangs returns no error.  Meanwhile this node cannot join a new ring. */
 static void
-number_late(void *shell)
+number_late(void *)
 {
 	disk.late_timer = 0;
-	storage_say(shell, -EINPROGRESS);
+	storage_say(-EINPROGRESS);
 }
 
 /* Lets the ring use the numbers although they are not stored.  Otherwise an excluded node could not
  * form a ring of its own, so its Pacemaker would not record the loss of quorum for sbd. */
 static void
-number_time_out(void *shell)
+number_time_out(void *)
 {
 	disk.timeout_timer = 0;
-	timer_stop(shell, &disk.late_timer);
-	storage_say(shell, -ETIME);
-	number_grant(shell, disk.wanted.ring_seq);
+	timer_stop(&disk.late_timer);
+	storage_say(-ETIME);
+	disk.user.reserved(disk.user.context, disk.wanted.ring_seq);
 }
 
 /* The first write has no timeout, because a daemon that is still starting blocks no other node. */
 static void
-timers_start(struct shell *shell)
+timers_start(void)
 {
-	const bool has_timed_out = shell->storage_error == -ETIME;
-	const uint64_t timeout_ns = MAX(shell->config.totem.timing.silence_ns, TIMEOUT_MIN_NS);
+	const bool has_timed_out = disk.error == -ETIME;
+	const uint64_t timeout_ns = MAX(disk.user.timing->silence_ns, TIMEOUT_MIN_NS);
 
 	if (disk.late_timer == 0 && !has_timed_out)
-		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, SHELL_STORAGE_SLOW_NS,
-		    shell, number_late, &disk.late_timer);
+		(void) qb_loop_timer_add(disk.user.loop, QB_LOOP_LOW, STORAGE_SLOW_NS,
+		    nullptr, number_late, &disk.late_timer);
 	if (disk.timeout_timer == 0 && disk.has_answered)
-		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_HIGH,
-		    has_timed_out ? 0 : timeout_ns, shell, number_time_out, &disk.timeout_timer);
+		(void) qb_loop_timer_add(disk.user.loop, QB_LOOP_HIGH,
+		    has_timed_out ? 0 : timeout_ns, nullptr, number_time_out, &disk.timeout_timer);
 }
 
 static void
-timers_stop(struct shell *shell)
+timers_stop(void)
 {
-	timer_stop(shell, &disk.late_timer);
-	timer_stop(shell, &disk.timeout_timer);
+	timer_stop(&disk.late_timer);
+	timer_stop(&disk.timeout_timer);
 }
 
 static void
@@ -134,22 +125,21 @@ number_write(void *job)
 }
 
 static void
-number_done(void *owner, void *job)
+number_done(void *, void *job)
 {
 	const struct storage_write *w = job;
-	struct shell *shell = owner;
 
 	disk.has_answered = true;
 	if (!disk.number_due)
-		timers_stop(shell);
+		timers_stop();
 	if (!disk.number_due && w->error < 0)
-		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, disk.retry_ns, shell,
+		(void) qb_loop_timer_add(disk.user.loop, QB_LOOP_LOW, disk.retry_ns, nullptr,
 		    number_retry, &disk.retry_timer);
-	storage_say(shell, w->error);
+	storage_say(w->error);
 	if (disk.number_due)
-		timers_start(shell);
+		timers_start();
 	/* A ring must be able to form even when the disk is full.  The log has the error. */
-	number_grant(shell, w->values.ring_seq);
+	disk.user.reserved(disk.user.context, w->values.ring_seq);
 }
 
 static void
@@ -161,19 +151,16 @@ holders_write(void *job)
 }
 
 static void
-holders_done(void *owner, void *job)
+holders_done(void *, void *job)
 {
 	const struct storage_write *w = job;
-	struct shell *shell = owner;
 
 	if (w->error != 0 && disk.holders_error == 0)
-		shell->config.log(shell->config.host, "MAIN", LOG_WARNING, "The file ring-promises "
-		    "in the state directory can be neither written nor removed.  If this node "
-		    "restarts for the repair, remove the file before the daemon starts.");
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The file ring-promises in the state "
+		    "directory can be neither written nor removed.  If this node restarts for the "
+		    "repair, remove the file before the daemon starts.");
 	disk.holders_error = w->error;
-	totem_holders_stored(shell->totem, shell_now_ns(), w->error == 0);
-	shell_wake(shell);
-	shell_turned(shell);
+	disk.user.holders_stored(disk.user.context, w->error == 0);
 }
 
 static void
@@ -191,7 +178,7 @@ write_next(void)
 
 	if (disk.writing || !*due)
 		return;
-	disk.write.job = (struct work_job) { .owner = disk.shell, .release = write_release,
+	disk.write.job = (struct work_job) { .owner = disk.user.context, .release = write_release,
 	    .run = disk.number_due ? number_write : holders_write,
 	    .done = disk.number_due ? number_done : holders_done };
 	disk.write.values = disk.wanted;
@@ -201,41 +188,52 @@ write_next(void)
 }
 
 int
-shell_storage_open(const char *dir)
+storage_open(const char *dir)
 {
 	disk.write.dir = dir;
 	return work_prepare(&queue);
 }
 
 void
-shell_storage_reserve(struct shell *shell, uint64_t ring_seq)
+storage_begin(const struct storage_user *user)
 {
-	disk.shell = shell;
+	disk.user = *user;
+	disk.error = 0;
+}
+
+int
+storage_error(void)
+{
+	return disk.error;
+}
+
+void
+storage_reserve(uint64_t ring_seq)
+{
 	disk.wanted.ring_seq = ring_seq;
 	disk.number_due = true;
 	disk.retry_ns = RETRY_FIRST_NS;
-	timer_stop(shell, &disk.retry_timer);
-	timers_start(shell);
+	timer_stop(&disk.retry_timer);
+	timers_start();
 	write_next();
 }
 
 void
-shell_storage_holders(struct shell *shell, const struct totem_holders *list)
+storage_holders(const struct holders_file *holders)
 {
-	disk.shell = shell;
-	disk.wanted.holders = (struct holders_file) { shell->config.promises->id, *list };
+	disk.wanted.holders = *holders;
 	disk.holders_due = true;
 	write_next();
 }
 
 /* A failed write is repeated a last time. */
 void
-shell_storage_end(struct shell *shell)
+storage_end(void)
 {
-	timers_stop(shell);
-	timer_stop(shell, &disk.retry_timer);
-	work_abandon(shell);
-	disk.shell = nullptr;
-	disk.number_due |= shell->storage_error < 0;
+	timers_stop();
+	timer_stop(&disk.retry_timer);
+	work_abandon(disk.user.context);
+	disk.user.context = nullptr;
+	disk.number_due |= disk.error < 0;
 	write_next();
 }

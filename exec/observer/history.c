@@ -11,7 +11,7 @@
 #include <syslog.h>
 
 #include "exec/log/recorder.h"
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 #define PAUSE_NS	(100 * MS_NS)	/* a shorter delay is usual on a busy machine */
 #define LOOK_NS		(250 * MS_NS)
@@ -25,10 +25,10 @@
 #define SERIES_NS	(60 * SEC_NS)
 
 /* NULL: another node has the place. */
-static struct shell_heard *
-heard_of(struct shell_history *h, uint32_t node_id)
+static struct heard *
+heard_of(struct history *h, uint32_t node_id)
 {
-	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+	struct heard *heard = &h->heard[node_id % HEARD_MAX];
 
 	return heard->node_id == node_id ? heard : nullptr;
 }
@@ -42,14 +42,14 @@ note(enum record_site site, uint32_t node_id, uint64_t a, uint64_t b)
 /* A lasting fault must not overwrite the history.  So only the first events of a series are
  * recorded, then those that are clearly the longest, and one in each SERIES_NS. */
 static bool
-is_news(struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
+is_news(struct series *series, uint64_t length_ns, uint64_t now_ns)
 {
-	if (now_ns > series->last_ns + length_ns + SHELL_SERIES_GAP_NS)
+	if (now_ns > series->last_ns + length_ns + SERIES_GAP_NS)
 		series->count = 0;
 	if (series->count++ == 0 || now_ns > series->recorded_ns + SERIES_NS)
 		series->longest_ns = 0;
 	series->last_ns = now_ns;
-	if (shell_series_repeats(series, length_ns, now_ns))
+	if (series_repeats(series, length_ns, now_ns))
 		return false;
 	series->longest_ns = length_ns > series->longest_ns ? length_ns : series->longest_ns;
 	series->recorded_ns = now_ns;
@@ -58,23 +58,23 @@ is_news(struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
 
 /* This node comes first. */
 static uint32_t
-listed_id(const struct shell *shell, size_t i)
+listed_id(const struct observer *o, size_t i)
 {
-	return i == 0 ? shell->config.totem.node_id : shell->listed[i - 1].node_id;
+	return i == 0 ? o->config.ring->node_id : o->lists.node[i - 1].node_id;
 }
 
 /* The names are repeated before the recorder overwrites them. */
 static void
-names_record(struct shell *shell)
+names_record(struct observer *o)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 
 	if (h->named != 0 && recorder_history.next - h->named
 	    < MIN(recorder_history.mask, RECORDER_DISK_RECORDS) / 2)
 		return;
-	for (size_t i = 0; i <= shell->listed_count; i++) {
-		const uint32_t node_id = listed_id(shell, i);
-		const char *name = shell_node_name(shell, node_id);
+	for (size_t i = 0; i <= o->lists.count; i++) {
+		const uint32_t node_id = listed_id(o, i);
+		const char *name = observed_name(o, node_id);
 
 		if (name != nullptr)
 			record_text(&recorder_history, SITE_NODE_NAME, shell_now_ns(), node_id,
@@ -84,13 +84,13 @@ names_record(struct shell *shell)
 }
 
 void
-shell_history_reloaded(struct shell *shell)
+history_reloaded(struct observer *o)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 	uint64_t hash = 0;
 
-	for (size_t i = 0; i <= shell->listed_count; i++) {
-		const char *name = shell_node_name(shell, listed_id(shell, i));
+	for (size_t i = 0; i <= o->lists.count; i++) {
+		const char *name = observed_name(o, listed_id(o, i));
 
 		hash = hash * 31 + (name == nullptr ? 0 : totem_cluster_hash(name));
 	}
@@ -102,7 +102,7 @@ shell_history_reloaded(struct shell *shell)
 
 /* The token vouches for all members that it does not bypass. */
 static uint64_t
-alive_update(const struct shell_history *h, struct shell_heard *heard)
+alive_update(const struct history *h, struct heard *heard)
 {
 	if (h->flows && heard->member && heard->node_id != h->bypassed)
 		heard->alive_ns = MAX(heard->alive_ns, h->token_ns);
@@ -112,7 +112,7 @@ alive_update(const struct shell_history *h, struct shell_heard *heard)
 
 /* Notes a silence that has reached half of the tolerance, or else when it will. */
 static void
-quiet_find(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns)
+quiet_find(struct history *h, struct heard *heard, uint64_t now_ns)
 {
 	const uint64_t alive_ns = alive_update(h, heard);
 	const uint64_t since_ns = h->flows ? h->awake_ns : MAX(h->awake_ns, h->token_ns);
@@ -128,26 +128,26 @@ quiet_find(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns)
 }
 
 static void
-quiet_tell(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+quiet_tell(struct observer *o, struct heard *heard, uint64_t now_ns)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 
 	if (is_news(&heard->quiets, h->quiet_ns, now_ns))
 		note(SITE_QUIET, heard->node_id, heard->quiet_ns, h->silence_ns);
 	if (is_news(&h->quiets, h->quiet_ns, now_ns))
-		shell_log_named(shell, LOG_WARNING, "Node %" PRIu32 " has not been heard for %"
+		observer_say(o, LOG_WARNING, "Node %" PRIu32 " has not been heard for %"
 		    PRIu64 " ms, which is half of the tolerated silence.  The tolerance ends at %"
 		    PRIu64 " ms.", heard->node_id, heard->quiet_ns / MS_NS,
-		    totem_verdict_ns(&shell->config.totem.timing) / MS_NS);
+		    totem_verdict_ns(&o->config.ring->timing) / MS_NS);
 }
 
 static void
-quiet_look(struct shell *shell, uint64_t now_ns)
+quiet_look(struct observer *o, uint64_t now_ns)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 
 	h->quiet_look_ns = now_ns + h->quiet_ns;
-	for (struct shell_heard *heard = h->heard; heard < h->heard + SHELL_HEARD_MAX; heard++) {
+	for (struct heard *heard = h->heard; heard < h->heard + HEARD_MAX; heard++) {
 		if (!heard->member)
 			continue;
 		quiet_find(h, heard, now_ns);
@@ -155,26 +155,26 @@ quiet_look(struct shell *shell, uint64_t now_ns)
 		if (heard->quiet_ns != 0 && h->awake_ns == now_ns)
 			heard->quiet_after_ns = 0;
 		else if (heard->quiet_ns != 0)
-			quiet_tell(shell, heard, now_ns);
+			quiet_tell(o, heard, now_ns);
 		heard->quiet_ns = 0;
 	}
 }
 
 /* A node that loses its power cannot record when it fell silent, so the others do. */
 static void
-departure_note(const struct shell_history *h, struct shell_heard *heard,
+departure_note(const struct history *h, struct heard *heard,
     const struct totem_configuration *config)
 {
 	const uint64_t alive_ns = alive_update(h, heard), now_ns = shell_now_ns();
 
-	if (shell_has_member(config, heard->node_id))
+	if (configuration_has(config, heard->node_id))
 		return;
 	note(SITE_LAST_HEARD, heard->node_id, now_ns - MIN(alive_ns, now_ns), heard->incarnation);
 	heard->missed = now_ns >= alive_ns + h->quiet_ns;
 }
 
 void
-shell_history_return(struct shell_heard *heard, uint64_t now_ns)
+history_return(struct heard *heard, uint64_t now_ns)
 {
 	heard->missed = false;
 	heard->outage_ns = now_ns;
@@ -184,7 +184,7 @@ shell_history_return(struct shell_heard *heard, uint64_t now_ns)
 /* --- stops of delivery --- */
 
 void
-shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns)
+history_silence(struct history *h, struct heard *heard, uint64_t now_ns)
 {
 	const uint64_t since_ns = heard->at_ns > h->token_ns ? heard->at_ns : h->token_ns;
 	const uint64_t out_ns = heard->at_ns > h->bypass_ns ? heard->at_ns : h->bypass_ns;
@@ -203,30 +203,30 @@ shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64
 }
 
 void
-shell_history_silences(struct shell_history *h, uint64_t now_ns)
+history_silences(struct history *h, uint64_t now_ns)
 {
-	for (size_t i = 0; i < SHELL_HEARD_MAX; i++)
+	for (size_t i = 0; i < HEARD_MAX; i++)
 		if (h->heard[i].was_member)
-			shell_history_silence(h, &h->heard[i], now_ns);
+			history_silence(h, &h->heard[i], now_ns);
 }
 
 /* All members probe each other while the token is overdue.  So the frames of a member that was not
  * heard for most of that time did not reach this node. */
 void
-shell_history_stall(struct shell_history *h, uint64_t now_ns)
+history_stall(struct history *h, uint64_t now_ns)
 {
 	const uint64_t stall_ns = h->flow_ns == 0 ? 0 : now_ns - h->flow_ns;
 	uint64_t least_ns = stall_ns / 5 * 3;
 
 	if (!h->flows)
-		shell_history_bypass(h, 0, now_ns);
+		history_bypass(h, 0, now_ns);
 	else if (!is_news(&h->stalls, stall_ns, now_ns))
 		return;
 	least_ns = least_ns < h->probed_ns ? h->probed_ns : least_ns;
 	least_ns = least_ns > h->silence_ns / 5 * 3 ? h->silence_ns / 5 * 3 : least_ns;
-	shell_history_silences(h, now_ns);
-	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
-		struct shell_heard *heard = &h->heard[i];
+	history_silences(h, now_ns);
+	for (size_t i = 0; i < HEARD_MAX; i++) {
+		struct heard *heard = &h->heard[i];
 
 		if (heard->was_member && heard->silent_ns >= least_ns)
 			note(SITE_SILENT, heard->node_id, heard->silent_ns, 0);
@@ -237,13 +237,13 @@ shell_history_stall(struct shell_history *h, uint64_t now_ns)
 
 /* A bypass is recorded if a stop of its length would be. */
 void
-shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
+history_bypass(struct history *h, uint32_t node_id, uint64_t now_ns)
 {
-	struct shell_heard *heard = h->bypassed == 0 ? nullptr : heard_of(h, h->bypassed);
+	struct heard *heard = h->bypassed == 0 ? nullptr : heard_of(h, h->bypassed);
 
 	if (heard != nullptr && now_ns > h->bypass_ns + h->stall_ns
 	    && (!h->flows || is_news(&h->bypasses, now_ns - h->bypass_ns, now_ns))) {
-		shell_history_silence(h, heard, now_ns);
+		history_silence(h, heard, now_ns);
 		note(SITE_BYPASSED, h->bypassed, now_ns - h->bypass_ns, h->bypass_silent_ns);
 	}
 	/* The tokens until now have come through that node. */
@@ -256,45 +256,45 @@ shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
 
 /* While this node is bypassed, the answers to its requests stand for the token. */
 static void
-served_look(struct shell *shell)
+served_look(struct observer *o)
 {
-	struct shell_history *h = &shell->tally.history;
-	const uint64_t served_ns = totem_bypass(shell->totem).served_ns;
+	struct history *h = &o->history;
+	const uint64_t served_ns = totem_bypass(o->totem).served_ns;
 
-	h->returned_requests = totem_stats(shell->totem)->data_requests;
-	h->returned = totem_stats(shell->totem)->token_rx + RETURN_TOKENS;
+	h->returned_requests = totem_stats(o->totem)->data_requests;
+	h->returned = totem_stats(o->totem)->token_rx + RETURN_TOKENS;
 	if (served_ns > h->token_ns)
-		shell_history_token(h, served_ns, /* complete= */ served_ns > h->flow_ns);
+		history_token(h, served_ns, /* complete= */ served_ns > h->flow_ns);
 }
 
 void
-shell_history_state(struct shell_history *h, uint64_t now_ns)
+history_state(struct history *h, uint64_t now_ns)
 {
 	if (h->flows && h->member_count == 1)	/* it waits for no token */
 		h->flow_ns = now_ns;
-	for (size_t i = 0; h->flows && i < SHELL_HEARD_MAX; i++)
+	for (size_t i = 0; h->flows && i < HEARD_MAX; i++)
 		(void) alive_update(h, &h->heard[i]);
 	h->flows = false;
 }
 
 void
-shell_history_configuration(struct shell *shell, const struct totem_configuration *config)
+history_configuration(struct observer *o, const struct totem_configuration *config)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 
-	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+	for (size_t i = 0; i < HEARD_MAX; i++) {
 		if (h->heard[i].member)
 			departure_note(h, &h->heard[i], config);
 		h->heard[i].member = false;
 	}
 	for (size_t i = 0; i < config->member_count; i++) {
 		const uint32_t node_id = config->members[i].node_id;
-		struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+		struct heard *heard = &h->heard[node_id % HEARD_MAX];
 
-		if (node_id == shell->config.totem.node_id || heard->member)
+		if (node_id == o->config.ring->node_id || heard->member)
 			continue;
 		if (heard->node_id != node_id)
-			*heard = (struct shell_heard) { .node_id = node_id };
+			*heard = (struct heard) { .node_id = node_id };
 		h->named = heard->at_ns == 0 && h->member_count > 0 ? 0 : h->named;
 		heard->at_ns = heard->at_ns == 0 ? shell_now_ns() : heard->at_ns;
 		heard->member = true;
@@ -302,15 +302,15 @@ shell_history_configuration(struct shell *shell, const struct totem_configuratio
 		heard->strange = heard->apart = false;
 	}
 	h->member_count = config->member_count;
-	names_record(shell);
+	names_record(o);
 }
 
 /* --- faults that the ring survives --- */
 
 void
-shell_history_path(struct shell *shell, const struct totem_output *output)
+history_path(struct observer *o, const struct totem_output *output)
 {
-	struct shell_heard *heard = heard_of(&shell->tally.history, output->node);
+	struct heard *heard = heard_of(&o->history, output->node);
 
 	if (heard != nullptr && output->notice == TOTEM_NOTICE_PATH_DOWN)
 		heard->down |= (uint8_t) (1u << output->link);
@@ -318,10 +318,10 @@ shell_history_path(struct shell *shell, const struct totem_output *output)
 
 /* A link is used again only a while after its repair. */
 static void
-answers_look(struct shell *shell, struct shell_heard *heard)
+answers_look(struct observer *o, struct heard *heard)
 {
 	for (uint32_t link = 0; heard->down >> link != 0; link++) {
-		const struct totem_path path = totem_path(shell->totem, heard->node_id, link);
+		const struct totem_path path = totem_path(o->totem, heard->node_id, link);
 		const uint8_t bit = (uint8_t) (1u << link);
 
 		if (path.state != TOTEM_PATH_DOWN) {
@@ -337,9 +337,9 @@ answers_look(struct shell *shell, struct shell_heard *heard)
 
 /* The token needs only the paths between neighbours, so a ring can outlast a cut of the others. */
 static void
-unheard_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+unheard_look(struct observer *o, struct heard *heard, uint64_t now_ns)
 {
-	const struct shell_history *h = &shell->tally.history;
+	const struct history *h = &o->history;
 	const uint64_t since_ns = heard->at_ns > h->calm_ns ? heard->at_ns : h->calm_ns;
 	const bool unheard = heard->member && now_ns > since_ns + (h->member_count + 2) * ROUND_NS;
 
@@ -354,17 +354,17 @@ unheard_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 
 /* A former member that runs sends beacons, so this shows in which directions a cut lasts. */
 static void
-apart_look(const struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+apart_look(const struct observer *o, struct heard *heard, uint64_t now_ns)
 {
 	if (heard->member || heard->apart || heard->at_ns == 0
-	    || now_ns < heard->at_ns + APART_BEACONS * shell->config.totem.timing.merge_ns)
+	    || now_ns < heard->at_ns + APART_BEACONS * o->config.ring->timing.merge_ns)
 		return;
 	heard->apart = true;
 	note(SITE_APART, heard->node_id, now_ns - heard->at_ns, 0);
 }
 
 static void
-loss_look(struct shell_history *h, const struct totem_stats *stats, uint64_t now_ns)
+loss_look(struct history *h, const struct totem_stats *stats, uint64_t now_ns)
 {
 	const uint64_t requests = stats->data_requests - h->requests;
 
@@ -384,36 +384,36 @@ loss_look(struct shell_history *h, const struct totem_stats *stats, uint64_t now
 }
 
 static void
-look(struct shell *shell, uint64_t now_ns)
+look(struct observer *o, uint64_t now_ns)
 {
-	struct shell_history *h = &shell->tally.history;
-	const struct totem_stats *stats = totem_stats(shell->totem);
-	const uint64_t heartbeat_ns = shell->config.totem.timing.heartbeat_ns;
+	struct history *h = &o->history;
+	const struct totem_stats *stats = totem_stats(o->totem);
+	const uint64_t heartbeat_ns = o->config.ring->timing.heartbeat_ns;
 
 	h->look_ns = now_ns + LOOK_NS;
-	h->silence_ns = shell->config.totem.timing.silence_ns;
+	h->silence_ns = o->config.ring->timing.silence_ns;
 	h->quiet_ns = MAX(h->silence_ns / 2, heartbeat_ns / 2 * 3);
 	h->probed_ns = 2 * heartbeat_ns + ASK_NS * h->member_count;
 	h->stall_ns = PAUSE_NS + heartbeat_ns / 2
 	    + 2 * (stats->rotation_ns < h->silence_ns / 4 ? stats->rotation_ns : h->silence_ns / 4);
 	if (!h->flows || now_ns > h->token_ns + h->stall_ns
-	    || (h->bypassed != 0 && h->bypassed != shell->config.totem.node_id))
+	    || (h->bypassed != 0 && h->bypassed != o->config.ring->node_id))
 		h->calm_ns = now_ns;
-	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+	for (size_t i = 0; i < HEARD_MAX; i++) {
 		if (h->heard[i].node_id == 0)
 			continue;
-		answers_look(shell, &h->heard[i]);
-		unheard_look(shell, &h->heard[i], now_ns);
-		apart_look(shell, &h->heard[i], now_ns);
+		answers_look(o, &h->heard[i]);
+		unheard_look(o, &h->heard[i], now_ns);
+		apart_look(o, &h->heard[i], now_ns);
 	}
 	loss_look(h, stats, now_ns);
-	names_record(shell);
+	names_record(o);
 }
 
 /* The frames that a bypassed node lacks were never sent to it.  So a bypass neither begins a loss
  * nor ends one. */
 static void
-return_look(struct shell_history *h, const struct totem_stats *stats, uint64_t now_ns)
+return_look(struct history *h, const struct totem_stats *stats, uint64_t now_ns)
 {
 	h->requests += stats->data_requests - h->returned_requests;
 	h->returned_requests = stats->data_requests;
@@ -423,9 +423,9 @@ return_look(struct shell_history *h, const struct totem_stats *stats, uint64_t n
 }
 
 uint64_t
-shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
+history_turn(struct observer *o, uint64_t now_ns, uint64_t due_ns, bool active)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 	const uint64_t late_ns = h->due_ns != 0 && now_ns > h->due_ns ? now_ns - h->due_ns : 0;
 
 	if (late_ns > h->quiet_ns / 4)
@@ -435,30 +435,30 @@ shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 			note(SITE_PAUSED, 0, late_ns, now_ns - h->ran_ns);
 		h->calm_ns = now_ns;
 	}
-	if (h->bypassed == shell->config.totem.node_id)
-		served_look(shell);
+	if (h->bypassed == o->config.ring->node_id)
+		served_look(o);
 	if (h->returned != 0)
-		return_look(h, totem_stats(shell->totem), now_ns);
+		return_look(h, totem_stats(o->totem), now_ns);
 	if (now_ns >= h->look_ns)
-		look(shell, now_ns);
+		look(o, now_ns);
 	if (now_ns >= h->quiet_look_ns)
-		quiet_look(shell, now_ns);
-	if (active && !h->flows && totem_state(shell->totem) == TOTEM_OPERATIONAL) {
-		shell_history_stall(h, now_ns);
+		quiet_look(o, now_ns);
+	if (active && !h->flows && totem_state(o->totem) == TOTEM_OPERATIONAL) {
+		history_stall(h, now_ns);
 		h->flows = true;
 		h->flow_ns = now_ns;
 	}
 	h->ran_ns = now_ns;
-	h->due_ns = shell->armed_ns > now_ns ? shell->armed_ns : now_ns;
+	h->due_ns = due_ns > now_ns ? due_ns : now_ns;
 	return late_ns > PAUSE_NS ? late_ns : 0;
 }
 
 /* --- other keys --- */
 
 bool
-shell_history_stranger_due(struct shell *shell, uint64_t now_ns)
+history_stranger_due(struct observer *o, uint64_t now_ns)
 {
-	struct shell_history *h = &shell->tally.history;
+	struct history *h = &o->history;
 
 	if (now_ns < h->stranger_ns + STRANGER_NS)
 		return false;
@@ -468,13 +468,13 @@ shell_history_stranger_due(struct shell *shell, uint64_t now_ns)
 
 /* Anybody can send such a frame, so it says nothing about a node that is being heard. */
 void
-shell_history_stranger(struct shell *shell, uint32_t node_id, enum crypto_verdict why)
+history_stranger(struct observer *o, uint32_t node_id, enum crypto_verdict why)
 {
-	struct shell_history *h = &shell->tally.history;
-	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+	struct history *h = &o->history;
+	struct heard *heard = &h->heard[node_id % HEARD_MAX];
 
 	if (heard->node_id != node_id && !heard->member && !heard->strange)
-		*heard = (struct shell_heard) { .node_id = node_id };
+		*heard = (struct heard) { .node_id = node_id };
 	if (heard->node_id != node_id || heard->strange
 	    || (heard->member && h->stranger_ns < heard->at_ns + h->probed_ns))
 		return;

@@ -9,13 +9,13 @@
 
 #include <corosync/util/hash.h>
 #include "exec/log/recorder.h"
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 #define LINE_BYTES		512u
 #define REFUSAL_PAUSE_NS	(60 * SEC_NS)	/* between two lines for one rule and node */
 
 void
-shell_rules_record(struct shell_rules *rules, const struct totem_trace *trace)
+rules_record(struct rules *rules, const struct totem_trace *trace)
 {
 	const struct totem_reason *r = trace->reason;
 	const bool is_refusal = trace->kind == TOTEM_TRACE_REFUSED;
@@ -28,7 +28,7 @@ shell_rules_record(struct shell_rules *rules, const struct totem_trace *trace)
 	record_text(&recorder_history, is_refusal ? SITE_REFUSED : SITE_EXCLUDED, trace->now_ns,
 	    trace->node, is_refusal ? refused : excluded, name, strlen(name));
 	if (rules->count < sizeof rules->waiting / sizeof rules->waiting[0])
-		rules->waiting[rules->count++] = (struct shell_rule) { .node_id = trace->node,
+		rules->waiting[rules->count++] = (struct rule) { .node_id = trace->node,
 		    .is_refusal = is_refusal, .reason = *r };
 }
 
@@ -39,7 +39,7 @@ seconds(uint64_t span_ns)
 }
 
 static void
-evidence_add(struct text *line, const struct shell_rule *one)
+evidence_add(struct text *line, const struct rule *one)
 {
 	const struct totem_reason *r = &one->reason;
 
@@ -61,22 +61,22 @@ evidence_add(struct text *line, const struct shell_rule *one)
 
 /* An outdated node refuses all others for the same reason, so one line is enough. */
 static bool
-refusal_is_due(struct shell_rules *rules, const struct shell_rule *one)
+refusal_is_due(struct rules *rules, const struct rule *one)
 {
 	const uint32_t node_id = one->reason.rule == TOTEM_RULE_OWN_OUTDATED ? 0 : one->node_id;
 	const uint64_t key = hash_add(hash_add(HASH_START, one->reason.rule), node_id);
 
-	return limiter_due(limiter_of(rules->refusals, SHELL_NOTICES_MAX, key), shell_now_ns(),
+	return limiter_due(limiter_of(rules->refusals, NOTICES_MAX, key), shell_now_ns(),
 	    REFUSAL_PAUSE_NS);
 }
 
 void
-shell_rules_log(struct shell *shell)
+rules_log(struct observer *o)
 {
-	struct shell_rules *rules = &shell->tally.rules;
+	struct rules *rules = &o->rules;
 
 	for (size_t i = 0; i < rules->count; i++) {
-		const struct shell_rule *one = &rules->waiting[i];
+		const struct rule *one = &rules->waiting[i];
 		struct text line = TEXT_NEW(LINE_BYTES);
 
 		if (one->is_refusal && !refusal_is_due(rules, one))
@@ -86,7 +86,7 @@ shell_rules_log(struct shell *shell)
 		    one->node_id, totem_rule_text(one->reason.rule));
 		text_add(&line, " Evidence:");
 		evidence_add(&line, one);
-		shell_log_named(shell, LOG_NOTICE, "%s.", line.str);
+		observer_say(o, LOG_NOTICE, "%s.", line.str);
 	}
 	rules->count = 0;
 }

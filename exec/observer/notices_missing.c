@@ -6,14 +6,14 @@
  */
 #include <inttypes.h>
 
-#include "exec/ring/shell_internal.h"
+#include "exec/observer/internal.h"
 
 /* With transport udp, messages travel by multicast and the token by unicast. */
 static void
-lost_add(struct text *line, const struct shell *shell, const char *path)
+lost_add(struct text *line, const struct observer *o, const char *path)
 {
 	text_add(line, " Are large frames lost on %s? See netmtu and the path's MTU.", path);
-	if (shell_net_config(shell)->kind == NET_UDP && !shell_net_config(shell)->broadcast)
+	if (observed_net(o)->kind == NET_UDP && !observed_net(o)->broadcast)
 		text_add(line, " Or does a switch not forward multicast there? Switches with IGMP"
 		    " snooping need a querier. With transport: udpu no multicast is needed.");
 }
@@ -26,26 +26,26 @@ quarantine_add(struct text *line, uint64_t span_ns)
 }
 
 void
-shell_missing_text(const struct shell *shell, const struct totem_output *output, struct text *line)
+notices_missing_text(const struct observer *o, const struct totem_output *output, struct text *line)
 {
 	text_add(line, "FAILED TO RECEIVE: ");
 	if (output->notice == TOTEM_NOTICE_FAILED_TO_RECEIVE) {
 		text_add(line, "some messages do not reach node %" PRIu32 ", although the token"
 		    " does.", output->node);
 		quarantine_add(line, output->value);
-		lost_add(line, shell, "its path");
+		lost_add(line, o, "its path");
 	} else if (output->notice == TOTEM_NOTICE_NOT_SENT) {
 		text_add(line, "some messages of node %" PRIu32 " reach no other node, although it"
 		    " answers probes.", output->node);
 		quarantine_add(line, output->value);
-		lost_add(line, shell, "its path");
+		lost_add(line, o, "its path");
 	} else if (output->notice == TOTEM_NOTICE_NOT_RECEIVED) {
 		text_add(line, "some messages of this node reach no other node, although the token"
 		    " does. The other nodes continue without it for a while.");
-		lost_add(line, shell, "this node's path");
+		lost_add(line, o, "this node's path");
 	} else {
 		text_add(line, "node %" PRIu32 " reports that some messages do not reach this node."
 		    " The other nodes continue without it for a while.", output->node);
-		lost_add(line, shell, "this node's path");
+		lost_add(line, o, "this node's path");
 	}
 }

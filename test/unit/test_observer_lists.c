@@ -5,19 +5,18 @@
  * the loopback interface.
  */
 #include <arpa/inet.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <corosync/util/units.h>
 
-#include "exec/ring/shell_internal.h"
 #include "test/support/libcheck.h"
+#include "test/support/observed.h"
 
-static struct shell shell;
 static char log_text[4096];		/* all log lines since it was cleared */
 static uint64_t clock_ns;
+static bool disk_hangs;
 static const char *heard;	/* the nodes that are heard: "13" are nodes 1 and 3 */
 
 uint64_t
@@ -50,16 +49,16 @@ address_of(uint8_t last)
 static void
 setup(void)
 {
-	static const struct shell_node nodes[] = { { .node_id = 1 }, { .node_id = 2 },
+	static const struct observer_node nodes[] = { { .node_id = 1 }, { .node_id = 2 },
 	    { .node_id = 3 } };
 
-	shell = (struct shell) { .config.log = on_log };
-	shell_lists_set(&shell, nodes, 3);
-	ck_assert_int_eq(links_new(&shell.links), 0);
+	observed_reset(on_log);
+	observer_nodes_set(&o, nodes, 3);
+	ck_assert_int_eq(links_new(&o.config.links), 0);
 	for (uint8_t id = 1; id <= 3; id++) {
 		const struct net_peer peer = { id, address_of(id) };
 
-		ck_assert_int_eq(links_peer_set(shell.links, 0, &peer), 0);
+		ck_assert_int_eq(links_peer_set(o.config.links, 0, &peer), 0);
 	}
 	clock_ns = 1000 * SEC_NS;
 	log_text[0] = '\0';
@@ -68,7 +67,7 @@ setup(void)
 static void
 teardown(void)
 {
-	shell.links = links_free(shell.links);
+	o.config.links = links_free(o.config.links);
 }
 
 /* A frame comes from 127.0.0.`last`, of a node that is not in the node list. */
@@ -78,9 +77,7 @@ unlisted(uint8_t last, uint32_t node_id)
 	struct net_address source = address_of(last);
 
 	log_text[0] = '\0';
-	shell.source = &source;
-	shell_lists_unlisted(&shell, node_id);
-	shell.source = nullptr;
+	lists_unlisted(&o, &(struct observer_source) { &source, 0 }, node_id);
 	return log_text;
 }
 
@@ -116,12 +113,12 @@ ring(const char *others)
 	struct totem_configuration config = { .kind = TOTEM_TRANSITIONAL, .members = member,
 	    .member_count = 1 };
 
-	shell_lists_configuration(&shell, &config);
+	lists_configuration(&o, &config);
 	config.kind = TOTEM_REGULAR;
 	for (const char *digit = others; *digit != '\0'; digit++)
 		member[config.member_count++] = (struct totem_member) { (uint32_t) (*digit - '0'),
 		    7 };
-	shell_lists_configuration(&shell, &config);
+	lists_configuration(&o, &config);
 }
 
 /* Lets the log code look at the nodes `count` times.  Only the last time may it write a line. */
@@ -132,8 +129,8 @@ looks(unsigned int count, const char *now_heard)
 	log_text[0] = '\0';
 	for (unsigned int i = 0; i < count; i++) {
 		ck_assert_str_eq(log_text, "");
-		shell_lists_turn(&shell);
-		clock_ns += SHELL_LOOK_NS;
+		observer_look(&o, disk_hangs);
+		clock_ns += OBSERVER_LOOK_NS;
 	}
 	return log_text;
 }
@@ -143,14 +140,14 @@ looks(unsigned int count, const char *now_heard)
 START_TEST(node_outside_is_named)
 {
 	/* A ring that forms late, a good ring, and a ring that breaks cause no line. */
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "123"), "");
+	ck_assert_str_eq(looks(LOOKS - 1, "123"), "");
 	ring("123");
 	ck_assert_str_eq(looks(40, "12"), "");
 	ring("12");
 	ck_assert_str_eq(looks(40, "12"), "");
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "123"), "");
+	ck_assert_str_eq(looks(LOOKS - 1, "123"), "");
 	ck_assert_str_eq(looks(1, "12"), "");
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "123"), "");
+	ck_assert_str_eq(looks(LOOKS - 1, "123"), "");
 	ck_assert_ptr_eq(strstr(looks(1, "123"), OUTSIDE "3 at 127.0.0.3. "), log_text);
 }
 END_TEST
@@ -159,16 +156,16 @@ END_TEST
 START_TEST(node_that_may_have_joined_is_not_named)
 {
 	ring("12");
-	(void) looks(SHELL_LOOKS - 1, "123");
+	(void) looks(LOOKS - 1, "123");
 	ring("123");
 	ring("12");
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "123"), "");
-	shell_lists_paused(&shell);
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "123"), "");
-	shell.storage_error = -EINPROGRESS;
+	ck_assert_str_eq(looks(LOOKS - 1, "123"), "");
+	lists_paused(&o);
+	ck_assert_str_eq(looks(LOOKS - 1, "123"), "");
+	disk_hangs = true;
 	ck_assert_str_eq(looks(40, "123"), "");
-	shell.storage_error = 0;
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "123"), "");
+	disk_hangs = false;
+	ck_assert_str_eq(looks(LOOKS - 1, "123"), "");
 	ck_assert_str_ne(looks(1, "123"), "");
 }
 END_TEST
@@ -190,7 +187,7 @@ START_TEST(node_outside_is_named_seldom)
 	ring("13");
 	(void) looks(1, "13");
 	ring("1");
-	ck_assert_str_eq(looks(SHELL_LOOKS - 1, "13"), "");
+	ck_assert_str_eq(looks(LOOKS - 1, "13"), "");
 	ck_assert_ptr_eq(strstr(looks(1, "13"), OUTSIDE "3 at 127.0.0.3. "), log_text);
 }
 END_TEST
@@ -199,9 +196,9 @@ START_TEST(missing_nodes_are_reported_once)
 {
 	const struct net_peer second = { 2, address_of(12) };
 
-	ck_assert_int_eq(links_peer_set(shell.links, 3, &second), 0);
+	ck_assert_int_eq(links_peer_set(o.config.links, 3, &second), 0);
 	ring("");
-	ck_assert_ptr_eq(strstr(looks(SHELL_LOOKS, ""), "No other node of the node list has been "
+	ck_assert_ptr_eq(strstr(looks(LOOKS, ""), "No other node of the node list has been "
 	    "heard since the start: 1 at 127.0.0.1, 2 at 127.0.0.2 and 127.0.0.12, 3 at "
 	    "127.0.0.3. "), log_text);
 	ck_assert_str_eq(looks(1000, ""), "");
@@ -222,7 +219,7 @@ END_TEST
 /* For multicast there is another log line. */
 START_TEST(multicast_has_its_own_report)
 {
-	shell.config.link[0].net.kind = NET_UDP;
+	driver.net[0].kind = NET_UDP;
 	ck_assert_str_eq(looks(1000, ""), "");
 }
 END_TEST
@@ -230,7 +227,7 @@ END_TEST
 /* This is a cluster of one node. */
 START_TEST(single_node_misses_no_other)
 {
-	shell.listed_count = 0;
+	o.lists.count = 0;
 	ck_assert_str_eq(looks(1000, ""), "");
 }
 END_TEST
@@ -239,8 +236,8 @@ END_TEST
 START_TEST(long_lists_are_cut)
 {
 	for (uint32_t i = 0; i < 100; i++)
-		shell.listed[shell.listed_count++].node_id = 4000000000u + i;
-	(void) looks(SHELL_LOOKS, "");
+		o.lists.node[o.lists.count++].node_id = 4000000000u + i;
+	(void) looks(LOOKS, "");
 	ck_assert_msg(strstr(log_text,
 	    " 4000000011 without an address yet and others. If") != nullptr,
 	    "%s", log_text);
@@ -251,8 +248,8 @@ END_TEST
 int
 main(void)
 {
-	Suite *suite = suite_create("shell_lists");
-	TCase *tc = tcase_create("shell_lists");
+	Suite *suite = suite_create("lists");
+	TCase *tc = tcase_create("lists");
 	SRunner *runner = srunner_create(suite);
 	int failed;
 

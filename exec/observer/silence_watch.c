@@ -9,19 +9,19 @@
 
 #include <corosync/util/clock.h>
 #include "exec/log/pause_watch.h"
-#include "exec/ring/shell_silences.h"
+#include "exec/observer/silence_watch_internal.h"
 
 #define RUN_NS		(100 * MS_NS)	/* a shorter run does not separate two pauses */
 #define CAUSE_NS	(3 * SEC_NS)	/* so long a pause waits for its cause */
 #define LOOK_NS_MAX	(2 * SEC_NS)	/* a longer time between two looks is not watched */
 
 /* A new ring has at most TOTEM_NODES_MAX - 1 other members, so a former one can make room. */
-static struct shell_silent *
-silent_of(struct shell_silences *s, uint32_t node_id, bool makes)
+static struct silent *
+silent_of(struct silence_watch *s, uint32_t node_id, bool makes)
 {
-	struct shell_silent *spare = nullptr;
+	struct silent *spare = nullptr;
 
-	for (struct shell_silent *each = s->node; each < s->node + TOTEM_NODES_MAX; each++) {
+	for (struct silent *each = s->node; each < s->node + TOTEM_NODES_MAX; each++) {
 		if (each->node_id == node_id)
 			return each;
 		if (!each->member && (spare == nullptr || each->out_ns < spare->out_ns))
@@ -29,12 +29,12 @@ silent_of(struct shell_silences *s, uint32_t node_id, bool makes)
 	}
 	if (!makes || spare == nullptr)
 		return nullptr;
-	*spare = (struct shell_silent) { .node_id = node_id };
+	*spare = (struct silent) { .node_id = node_id };
 	return spare;
 }
 
 static void
-enter(struct shell_silences *s, enum silence_kind kind, struct silence silence, uint64_t length_ns,
+enter(struct silence_watch *s, enum silence_kind kind, struct silence silence, uint64_t length_ns,
     uint64_t ago_ns)
 {
 	silence.length_ms = (uint32_t) MIN(length_ns / MS_NS, UINT32_MAX);
@@ -45,9 +45,9 @@ enter(struct shell_silences *s, enum silence_kind kind, struct silence silence, 
 /* --- this node --- */
 
 static void
-own_note(struct shell_silences *s, uint64_t length_ns, uint64_t end_ns, bool announced)
+own_note(struct silence_watch *s, uint64_t length_ns, uint64_t end_ns, bool announced)
 {
-	struct shell_paused *paused = &s->paused;
+	struct own_pause *paused = &s->paused;
 
 	if (paused->length_ns == 0)
 		paused->kind = announced ? SILENCE_ANNOUNCED : SILENCE_SURVIVED;
@@ -59,7 +59,7 @@ own_note(struct shell_silences *s, uint64_t length_ns, uint64_t end_ns, bool ann
 
 /* The turn that ends a pause may already have ended patience. */
 void
-shell_silences_paused(struct shell_silences *s, uint64_t length_ns, uint64_t now_ns)
+silence_watch_paused(struct silence_watch *s, uint64_t length_ns, uint64_t now_ns)
 {
 	if (now_ns - length_ns > s->awake_ns + RUN_NS)
 		s->deaf_ns = now_ns - length_ns;
@@ -73,9 +73,9 @@ shell_silences_paused(struct shell_silences *s, uint64_t length_ns, uint64_t now
 
 /* The next ring shows whether the pause was survived. */
 static void
-own_settle(struct shell_silences *s, bool flows, bool at_once, uint64_t now_ns)
+own_settle(struct silence_watch *s, bool flows, bool at_once, uint64_t now_ns)
 {
-	const struct shell_paused *paused = &s->paused;
+	const struct own_pause *paused = &s->paused;
 	enum pause_cause cause = PAUSE_UNKNOWN;
 	const bool is_judged = pause_watch_cause(paused->report_ns, &cause);
 
@@ -83,17 +83,17 @@ own_settle(struct shell_silences *s, bool flows, bool at_once, uint64_t now_ns)
 		return;
 	enter(s, paused->kind, (struct silence) { .node_id = s->own_id, .cause = (uint8_t) cause },
 	    paused->length_ns, now_ns - MIN(paused->end_ns, now_ns));
-	s->paused = (struct shell_paused) { .length_ns = 0 };
+	s->paused = (struct own_pause) { .length_ns = 0 };
 }
 
 /* --- other members --- */
 
 /* The caller does not know yet whether this node has just paused, so the next look decides. */
 void
-shell_silences_ended(struct shell_silences *s, uint32_t node_id, uint64_t length_ns,
+silence_watch_ended(struct silence_watch *s, uint32_t node_id, uint64_t length_ns,
     uint64_t end_ns)
 {
-	struct shell_silent *silent = silent_of(s, node_id, /* makes= */ false);
+	struct silent *silent = silent_of(s, node_id, /* makes= */ false);
 
 	if (silent == nullptr || length_ns <= silent->length_ns)
 		return;
@@ -104,7 +104,7 @@ shell_silences_ended(struct shell_silences *s, uint32_t node_id, uint64_t length
 
 /* A node that did not run for most of a silence has caused it. */
 static void
-other_settle(struct shell_silences *s, struct shell_silent *silent, uint64_t now_ns)
+other_settle(struct silence_watch *s, struct silent *silent, uint64_t now_ns)
 {
 	const uint64_t begin_ns = silent->end_ns - silent->length_ns;
 
@@ -118,9 +118,9 @@ other_settle(struct shell_silences *s, struct shell_silent *silent, uint64_t now
 }
 
 void
-shell_silences_suspected(struct shell_silences *s, uint32_t node_id, uint64_t now_ns)
+silence_watch_suspected(struct silence_watch *s, uint32_t node_id, uint64_t now_ns)
 {
-	struct shell_silent *silent = silent_of(s, node_id, /* makes= */ false);
+	struct silent *silent = silent_of(s, node_id, /* makes= */ false);
 
 	if (silent != nullptr)
 		silent->suspected_ns = now_ns;
@@ -128,9 +128,9 @@ shell_silences_suspected(struct shell_silences *s, uint32_t node_id, uint64_t no
 
 /* The verdict may have waited for the end of a lease, so a recent suspicion dates the silence. */
 void
-shell_silences_given_up(struct shell_silences *s, uint32_t node_id, uint64_t now_ns)
+silence_watch_given_up(struct silence_watch *s, uint32_t node_id, uint64_t now_ns)
 {
-	struct shell_silent *silent = silent_of(s, node_id, /* makes= */ false);
+	struct silent *silent = silent_of(s, node_id, /* makes= */ false);
 	uint64_t length_ns = totem_verdict_ns(s->timing);
 
 	if (silent == nullptr || !silent->member || silent->out_ns != 0)
@@ -142,9 +142,9 @@ shell_silences_given_up(struct shell_silences *s, uint32_t node_id, uint64_t now
 }
 
 static void
-member_note(struct shell_silences *s, const struct totem_member *member, uint64_t now_ns)
+member_note(struct silence_watch *s, const struct totem_member *member, uint64_t now_ns)
 {
-	struct shell_silent *silent = silent_of(s, member->node_id, /* makes= */ true);
+	struct silent *silent = silent_of(s, member->node_id, /* makes= */ true);
 
 	if (silent == nullptr)
 		return;
@@ -157,7 +157,7 @@ member_note(struct shell_silences *s, const struct totem_member *member, uint64_
 }
 
 void
-shell_silences_configuration(struct shell_silences *s, const struct totem_configuration *config,
+silence_watch_configuration(struct silence_watch *s, const struct totem_configuration *config,
     uint64_t now_ns)
 {
 	if (config->kind == TOTEM_TRANSITIONAL) {
@@ -166,8 +166,8 @@ shell_silences_configuration(struct shell_silences *s, const struct totem_config
 			s->paused.kind = SILENCE_RETURNED;
 		return;
 	}
-	for (struct shell_silent *each = s->node; each < s->node + TOTEM_NODES_MAX; each++)
-		each->member = each->node_id != 0 && shell_has_member(config, each->node_id);
+	for (struct silent *each = s->node; each < s->node + TOTEM_NODES_MAX; each++)
+		each->member = each->node_id != 0 && configuration_has(config, each->node_id);
 	for (size_t i = 0; i < config->member_count; i++)
 		if (config->members[i].node_id != s->own_id)
 			member_note(s, &config->members[i], now_ns);
@@ -177,7 +177,7 @@ shell_silences_configuration(struct shell_silences *s, const struct totem_config
 /* --- looks --- */
 
 static void
-settle(struct shell_silences *s, bool flows, bool at_once, uint64_t now_ns)
+settle(struct silence_watch *s, bool flows, bool at_once, uint64_t now_ns)
 {
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
 		if (s->node[i].length_ns != 0)
@@ -188,7 +188,7 @@ settle(struct shell_silences *s, bool flows, bool at_once, uint64_t now_ns)
 
 /* The silences during patience do not count, so that time must not count either. */
 void
-shell_silences_look(struct shell_silences *s, bool flows, uint64_t now_ns)
+silence_watch_look(struct silence_watch *s, bool flows, uint64_t now_ns)
 {
 	if (flows && s->member_count > 1 && !s->timing->announced
 	    && now_ns < s->look_ns + LOOK_NS_MAX + s->timing->heartbeat_ns)
@@ -199,7 +199,7 @@ shell_silences_look(struct shell_silences *s, bool flows, uint64_t now_ns)
 }
 
 void
-shell_silences_end(struct shell_silences *s, uint64_t now_ns)
+silence_watch_end(struct silence_watch *s, uint64_t now_ns)
 {
 	settle(s, /* flows= */ false, /* at_once= */ true, now_ns);
 }

@@ -9,7 +9,7 @@
 #include <corosync/util/hash.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
-#include "exec/ring/state.h"
+#include "exec/state/state.h"
 #include "exec/os/state_file.h"
 
 #define STATE_MAGIC	UINT64_C(0x31305453474e4952)	/* "RINGST01" in the file */

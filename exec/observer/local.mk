@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# What the log and the flight recorder say about the ring.
+corosync_SOURCES += exec/observer/alerts.c
+corosync_SOURCES += exec/observer/alerts_internal.h
+corosync_SOURCES += exec/observer/alerts_links.c
+corosync_SOURCES += exec/observer/dump.c
+corosync_SOURCES += exec/observer/health.c
+corosync_SOURCES += exec/observer/history.c
+corosync_SOURCES += exec/observer/history_internal.h
+corosync_SOURCES += exec/observer/internal.h
+corosync_SOURCES += exec/observer/lines.c
+corosync_SOURCES += exec/observer/links.c
+corosync_SOURCES += exec/observer/lists.c
+corosync_SOURCES += exec/observer/notices.c
+corosync_SOURCES += exec/observer/notices_missing.c
+corosync_SOURCES += exec/observer/observer.c
+corosync_SOURCES += exec/observer/observer.h
+corosync_SOURCES += exec/observer/paths.c
+corosync_SOURCES += exec/observer/record.c
+corosync_SOURCES += exec/observer/rules.c
+corosync_SOURCES += exec/observer/sealing.c
+corosync_SOURCES += exec/observer/silence_watch.c
+corosync_SOURCES += exec/observer/silence_watch_internal.h
