@@ -6,7 +6,7 @@
  */
 #include "test/fuzz/input.h"
 #include "tools/fplay/fplay_find.h"
-#include "tools/fplay/fplay_story.h"
+#include "tools/fplay/explain/story.h"
 
 #define FILES		3u
 #define EVENTS_MAX	15u	/* of one file */

@@ -17,7 +17,7 @@
 #include <corosync/util/text.h>
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_crashes.h"
-#include "tools/fplay/fplay_explain.h"
+#include "tools/fplay/explain/explain.h"
 #include "tools/fplay/fplay_fence.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_json.h"

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/fplay/fplay_explain.h"
+#include "tools/fplay/explain/explain.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_print.h"
 #include "tools/fplay/fplay_timeline.h"

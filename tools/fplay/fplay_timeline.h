@@ -8,7 +8,7 @@
 #define TOOLS_FPLAY_TIMELINE_H
 #include "tools/fplay/fplay_merge.h"
 #include "tools/fplay/fplay_select.h"
-#include "tools/fplay/fplay_story.h"
+#include "tools/fplay/explain/story.h"
 
 /* Takes all events of `merge`, and writes those that are selected.  0 or -errno. */
 [[nodiscard]] int fplay_timeline_write(const char *path, struct fplay_merge *merge,

@@ -6,7 +6,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 static void
 time_put(struct fplay_out *out, int64_t ns)

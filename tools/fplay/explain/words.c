@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 #define STOP_NS		(150 * MS)	/* a shorter wait for a bypass is not recorded */
 

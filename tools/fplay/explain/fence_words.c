@@ -3,7 +3,7 @@
  *
  * The sentences about the fences of an incident.
  */
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 void
 say_fences(struct words *w)

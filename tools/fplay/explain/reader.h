@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The state of reading one file, which story_read.c and story_lasting.c share.
+ * The state of reading one file, which read.c and lasting.c share.
  */
 #ifndef TOOLS_FPLAY_STORY_READER_H
 #define TOOLS_FPLAY_STORY_READER_H
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define TIME_MAX	(UINT64_C(1) << 60)	/* sums of damaged times must not overflow */
 #define LASTING_MAX	1024u

@@ -6,7 +6,7 @@
  */
 #include <string.h>
 
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 static bool
 has_rule(const struct fact *fact, const char *name)

@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "tools/fplay/story_reader.h"
+#include "tools/fplay/explain/reader.h"
 
 struct fact *
 lasting_find(struct reader *r, enum fact_kind kind, unsigned int link)

@@ -5,7 +5,7 @@
  * seems to have run while nobody heard it.  But it has not missed the token, and between the rings
  * before and after its absence it has counted less time than the others.
  */
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 /* The last ring with that node before this stop, or the first one after it, in the same record. */
 static const struct fact *

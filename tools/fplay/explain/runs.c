@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "tools/fplay/fplay_find.h"
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define HEARD_NS	(150 * MS)	/* a member that runs is heard within this time */
 #define SAVED_NS	(3000 * MS)	/* a working disk has each ring after this time */

@@ -6,7 +6,7 @@
 #ifndef TOOLS_FPLAY_EXPLAIN_H
 #define TOOLS_FPLAY_EXPLAIN_H
 #include "tools/fplay/fplay_select.h"
-#include "tools/fplay/fplay_story.h"
+#include "tools/fplay/explain/story.h"
 
 /* Of the selection, only the times and the node count. */
 bool fplay_incident_selected(const struct story *story, const struct fplay_select *select,

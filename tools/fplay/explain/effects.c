@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define WITNESS_NS	(35000 * MS)	/* a witness usually decides within this time */
 #define FENCE_NS	(900000 * MS)	/* an older request is not that of a fence */

@@ -2,12 +2,12 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Gives each stop of delivery to the incidents that explain why its members were silent or gone,
- * and finds the end of each incident.  For the remaining stops, story_cause.c compares what the
+ * and finds the end of each incident.  For the remaining stops, cause.c compares what the
  * nodes heard.
  */
 #include <stdlib.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define NO_ROW	99u
 

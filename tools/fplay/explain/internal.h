@@ -5,7 +5,7 @@
  */
 #ifndef TOOLS_FPLAY_STORY_INTERNAL_H
 #define TOOLS_FPLAY_STORY_INTERNAL_H
-#include "tools/fplay/fplay_story.h"
+#include "tools/fplay/explain/story.h"
 
 #define SLACK_NS	(200 * MS)	/* between the times of two nodes for one event */
 #define NEAR_NS		(2000 * MS)	/* nodes find the same fault of a path within this time */

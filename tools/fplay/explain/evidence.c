@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 struct incident *
 incident_add(struct story *story, enum cause cause, int64_t from, int64_t to, unsigned int node)

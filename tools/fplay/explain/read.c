@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/fplay/story_reader.h"
+#include "tools/fplay/explain/reader.h"
 
 static unsigned int
 node_of(struct story *story, uint64_t id)

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 static const char *
 behind(const char *text, const char *head)

@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 static void
 say_doing(struct words *w, const struct life *life)

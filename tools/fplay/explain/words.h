@@ -5,7 +5,7 @@
  */
 #ifndef TOOLS_FPLAY_STORY_WORDS_H
 #define TOOLS_FPLAY_STORY_WORDS_H
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define SKEW_NS		(500 * MS)	/* a clock that differs by more is mentioned */
 

@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 /* Without a second opinion, the fault may be at either end of the path. */
 static struct nodes

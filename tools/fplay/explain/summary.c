@@ -5,7 +5,7 @@
  */
 #include <stdlib.h>
 
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 #define HARM_NS		(1000 * MS)	/* so long a stop of delivery gets a paragraph */
 #define REASONS		(sizeof reasons / sizeof reasons[0])

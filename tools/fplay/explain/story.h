@@ -3,20 +3,20 @@
  *
  * Finds the incidents in the records of a cluster, for --explain and for the timeline:
  *
- *	story_read.c	turns the events of each file into facts, with story_old.c
- *	story_lasting.c	begins and ends the facts that last
- *	story_clock.c	puts the facts of all nodes on one time axis
- *	story_runs.c	finds how each run ended, and the gaps between the records
- *	story_evidence.c	begins incidents with what a daemon knows itself
- *	story_halt.c	finds the pauses in which a clock stood still
- *	story_judge.c	decides which stops of delivery belong to them
- *	story_cause.c	decides between the faults of the network
- *	story_sick.c	makes one incident of all that a sick member has caused
- *	story_effects.c	gives the losses of quorum and the fences to their incidents
- *	story_witness.c	adds the faults of a witness, and what became of each half
- *	story_rules.c	adds the recorded rules of exclusions and refusals
- *	story_words.c	makes the sentences, with story_say.c, story_ends.c and story_fence_words.c
- *	story_summary.c	makes JSON, and the lines behind the paragraphs
+ *	read.c		turns the events of each file into facts, with old.c
+ *	lasting.c	begins and ends the facts that last
+ *	clock.c		puts the facts of all nodes on one time axis
+ *	runs.c		finds how each run ended, and the gaps between the records
+ *	evidence.c	begins incidents with what a daemon knows itself
+ *	halt.c		finds the pauses in which a clock stood still
+ *	judge.c		decides which stops of delivery belong to them
+ *	cause.c		decides between the faults of the network
+ *	sick.c		makes one incident of all that a sick member has caused
+ *	effects.c	gives the losses of quorum and the fences to their incidents
+ *	witness.c	adds the faults of a witness, and what became of each half
+ *	rules.c		adds the recorded rules of exclusions and refusals
+ *	words.c		makes the sentences, with say.c, ends.c and fence_words.c
+ *	summary.c	makes JSON, and the lines behind the paragraphs
  */
 #ifndef TOOLS_FPLAY_STORY_H
 #define TOOLS_FPLAY_STORY_H

@@ -8,7 +8,7 @@
 
 #include <corosync/corodefs.h>
 
-#include "tools/fplay/story_words.h"
+#include "tools/fplay/explain/words.h"
 
 #define STATE_KEY	"runtime.votequorum.witness.state"
 #define KEY_DELETED	1u	/* in the list "change" of the record */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include "tools/fplay/fplay_explain.h"
+#include "tools/fplay/explain/explain.h"
 
 bool
 fplay_incident_selected(const struct story *story, const struct fplay_select *select,

@@ -9,7 +9,7 @@
 #include <search.h>
 #include <stdlib.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define AGREE_NS	(50 * MS)	/* a clock that is so close is better than an anchor */
 

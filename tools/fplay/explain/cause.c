@@ -7,7 +7,7 @@
  */
 #include <stdlib.h>
 
-#include "tools/fplay/story_internal.h"
+#include "tools/fplay/explain/internal.h"
 
 #define FOUND_NS		(3000 * MS)	/* a fault of a path is measured within this time */
 #define CUT_NS		(450 * MS)
