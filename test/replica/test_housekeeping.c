@@ -206,8 +206,9 @@ hash_is_missing(void)
 int
 main(int argc, char **argv)
 {
-	const unsigned long first = argc > 2 ? strtoul(argv[1], nullptr, 10) : 1;
-	const unsigned long seed_count = argc > 2 ? strtoul(argv[2], nullptr, 10) : 4;
+	const unsigned long given = argc > 2 ? strtoul(argv[1], nullptr, 10) : 0;
+	const unsigned long first = given != 0 ? given : 1;
+	const unsigned long seed_count = given != 0 ? strtoul(argv[2], nullptr, 10) : 4;
 
 	EACH(node)
 		core_init(&node->core, &(struct core_settings) {});
