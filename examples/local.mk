@@ -11,7 +11,7 @@ examples_savings_savings_LDADD = libcpg.la libquorum.la libsam.la libcorosync_co
 EXTRA_DIST += examples/savings/README.md examples/savings/cluster.bash \
 	examples/savings/demonstration.bash
 
-# Built by hand against what is installed; test/cluster/engine.test does it.
+# Built by hand against what is installed; test/cluster/daemon/engine.test does it.
 EXTRA_DIST += examples/engine/counter.c examples/engine/counter.h examples/engine/engine.c
 
 include examples/chat/chat.mk

@@ -61,19 +61,19 @@ clean-local: packages-clean
 packages-clean:
 	rm -rf deb deb.* deb-released* rpm rpm.log qualify qualify.*
 
-TESTS += test/unit/test_from_distribution.sh
-EXTRA_DIST += test/unit/test_from_distribution.sh
+TESTS += test/unit/docs/test_from_distribution.sh
+EXTRA_DIST += test/unit/docs/test_from_distribution.sh
 
-TESTS += test/unit/test_package_scripts.py
-EXTRA_DIST += test/unit/test_package_scripts.py
+TESTS += test/unit/packaging/test_package_scripts.py
+EXTRA_DIST += test/unit/packaging/test_package_scripts.py
 
-TESTS += test/unit/test_long.sh
-EXTRA_DIST += test/unit/test_long.sh test/long.skips
+TESTS += test/unit/test/test_long.sh
+EXTRA_DIST += test/unit/test/test_long.sh test/long.skips
 
 # These tests take minutes, and download a minimal Debian once.
 EXTRA_DIST += test/package/install.test test/package/packages.test test/package/tree.bash \
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \
-	test/systemd/systemd.test test/cluster/conversion.test test/package/release \
+	test/systemd/systemd.test test/cluster/compatibility/conversion.test test/package/release \
 	test/package/upgrade.test test/package/rpm.test test/package/in-suite \
 	test/package/refused.test test/package/sam.test
 .PHONY: check-archive check-packages check-systemd
@@ -82,16 +82,17 @@ check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/upgrade.test deb
 	$(srcdir)/test/package/refused.test deb
 	$(srcdir)/test/package/sam.test deb
-	srcdir=$(srcdir) $(srcdir)/test/cluster/conversion.test
+	srcdir=$(srcdir) $(srcdir)/test/cluster/compatibility/conversion.test
 check-archive: dist
 	$(srcdir)/test/package/install.test $(distdir).tar.gz $(srcdir)
 check-systemd: deb
 	$(srcdir)/test/systemd/systemd.test deb
 
-TESTS += test/unit/test_setup_switch.py test/unit/test_setup_probe.py
-EXTRA_DIST += test/unit/test_setup_switch.py test/systemd/containers.bash test/systemd/switch.test \
-	test/systemd/cluster.bash test/systemd/switch.xml test/systemd/switch_agent \
-	test/systemd/switch_system.test test/unit/test_setup_probe.py
+TESTS += test/unit/tools/setup/test_switch.py test/unit/tools/setup/test_probe.py
+EXTRA_DIST += test/unit/tools/setup/test_switch.py test/systemd/containers.bash \
+	test/systemd/switch.test test/systemd/cluster.bash test/systemd/switch.xml \
+	test/systemd/switch_agent test/systemd/switch_system.test \
+	test/unit/tools/setup/test_probe.py
 .PHONY: check-switch
 check-switch: deb
 	$(srcdir)/test/systemd/switch.test deb $(SWITCH_PARTS)

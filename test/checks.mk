@@ -19,7 +19,7 @@ check-TESTS: $(check_PROGRAMS) $(check_LTLIBRARIES)
 user_parts = $(filter $(shell $(srcdir)/test/queue --list --tier user $(TESTS)),$(check_PROGRAMS)) \
 	$(filter test/unit/% test/cluster/%,$(filter-out $(TESTS),$(check_PROGRAMS))) \
 	test/bench/cpgbench test/replica/judge test/replica/worker test/sim/vc test/sim/vs \
-	test/daemon/test_libcpg
+	test/daemon/lib/cpg/test_libcpg
 quick_libtool = LIBTOOL=$(abs_top_srcdir)/test/support/quick_libtool
 test-build-user: all
 	$(MAKE) $(quick_libtool) $(user_parts) $(filter test/cluster/%,$(check_LTLIBRARIES))
@@ -32,7 +32,7 @@ test-names:
 
 # Optimizing these tests takes longer than running them.  The product's objects keep their flags.
 test/unit/%.o test/daemon/%.o: CFLAGS += -O0 -U_FORTIFY_SOURCE
-test/unit/test_votequorum_cases.o: CFLAGS += -O1
+test/unit/exec/engines/votequorum/test_votequorum_cases.o: CFLAGS += -O1
 
 # Tests copy this installation.  It is made before any of them runs, because "make install" links
 # libraries again in the build tree.  Some machines have this umask for root.
@@ -52,7 +52,7 @@ check-quick: $(quick_units) test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)
 	    TESTS='scripts/tidy scripts/cycles test/sim/scenarios.sh $(quick_units)'
 	test/sim/vs --seeds 1 20 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
 
-unit_programs = $(filter test/unit/test_% test/daemon/test_%,$(check_PROGRAMS))
+unit_programs = $(unit_tests) $(daemon_tests)
 
 # A build of its own, so that the daemon, its engines (modules) and its clients all have the
 # sanitizers.  Left out: bench, mutants, the rules of the tree and the man pages, which look at no

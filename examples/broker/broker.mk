@@ -8,6 +8,6 @@ examples_broker_broker_SOURCES = examples/broker/broker.h examples/broker/main.c
 examples_broker_broker_CFLAGS = $(AM_CFLAGS) $(PROTON_CFLAGS)
 examples_broker_broker_LDADD = libcorosync_replica.la libsam.la libcorosync_common.la \
 	$(PROTON_LIBS)
-EXTRA_DIST += examples/broker/README.md test/cluster/broker_client.py test/bench/broker
+EXTRA_DIST += examples/broker/README.md test/cluster/broker/broker_client.py test/bench/broker
 check_PROGRAMS += test/bench/amqpload
 test_bench_amqpload_SOURCES = test/bench/amqpload.c

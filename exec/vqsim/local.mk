@@ -7,5 +7,5 @@ corosync_vqsim_SOURCES = exec/vqsim/cluster.c exec/vqsim/cluster.h exec/vqsim/ke
 	exec/vqsim/vqsim.c exec/vqsim/witness.c
 corosync_vqsim_LDADD = libvotequorumparts.la libcore.la libtotem.la libbase.la $(QB_LIBS) -lpthread
 dist_man_MANS += man/corosync-vqsim.8
-TESTS += test/unit/test_vqsim.sh
-EXTRA_DIST += test/unit/test_vqsim.sh
+TESTS += test/unit/exec/vqsim/test_vqsim.sh
+EXTRA_DIST += test/unit/exec/vqsim/test_vqsim.sh

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The program in Python of test/cluster/replica_lead.test, which describes its input and events.
+"""The program in Python of replica_lead.test, which describes its input and events.
 
     candidate.py threads|gevent|asyncio NODE EVENTS LEASE
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""A replica with a slow apply(), for test/cluster/replica_load.test and test/replica/bench.
+"""A replica with a slow apply(), for replica_load.test and test/replica/bench.
 
     flood.py NAME DIRECTORY MILLISECONDS
 

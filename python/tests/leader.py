@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The program of test/cluster/python_lead.test, which describes its input and events.
+"""The program of test/cluster/python/python_lead.test, which describes its input and events.
 
     leader.py threads|gevent|asyncio NODE EVENTS LEASE
 """

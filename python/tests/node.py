@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""A program of test/cluster/python.test.  It answers each line of its input with one line.
+"""A program of test/cluster/python/python.test.  It answers each line of its input with one line.
 
     node.py threads | asyncio
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""A program of test/cluster/replicatool.test: a dictionary that answers each line with one line.
+"""A program of replicatool.test: a dictionary that answers each line with one line.
 
     store.py NAME VERSION [DIRECTORY [OPTION...]]
 

@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 """`while_leading()` on one node, where a replica that resigns regains the lead at once.
 
-test/cluster/python_lead.test has the handovers between nodes.
+test/cluster/python/python_lead.test has the handovers between nodes.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Replicas on one node.  test/cluster/python.test has the faults of a cluster."""
+"""Replicas on one node.  test/cluster/python/python.test has the faults of a cluster."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Changes of the ring and of quorum among the messages.  test/cluster/python.test has rings."""
+"""Changes of the ring and of quorum among the messages.  python.test has rings."""
 
 from __future__ import annotations
 

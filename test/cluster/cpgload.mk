@@ -4,10 +4,10 @@ check_PROGRAMS += test/cluster/cpgload
 test_cluster_cpgload_SOURCES = test/cluster/cpgload.c
 test_cluster_cpgload_LDADD = libcpg.la libcorosync_common.la
 
-check_PROGRAMS += test/cluster/crowd
-test_cluster_crowd_SOURCES = test/cluster/crowd.c
-test_cluster_crowd_LDADD = libcpg.la libcorosync_common.la
+check_PROGRAMS += test/cluster/clients/crowd
+test_cluster_clients_crowd_SOURCES = test/cluster/clients/crowd.c
+test_cluster_clients_crowd_LDADD = libcpg.la libcorosync_common.la
 
-check_PROGRAMS += test/cluster/exchange
-test_cluster_exchange_SOURCES = test/cluster/exchange.c
-test_cluster_exchange_LDADD = libcpg.la libcorosync_common.la
+check_PROGRAMS += test/cluster/membership/exchange
+test_cluster_membership_exchange_SOURCES = test/cluster/membership/exchange.c
+test_cluster_membership_exchange_LDADD = libcpg.la libcorosync_common.la

@@ -8,10 +8,10 @@
 # The variables are shared with machines.bash and lib.bash.
 # shellcheck shell=bash disable=SC2034,SC2154
 drbd_here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-# shellcheck source=test/cluster/pacemaker.bash
-. "$drbd_here/../cluster/pacemaker.bash"
-# shellcheck source=test/cluster/setup.bash
-. "$here/setup.bash"
+# shellcheck source=test/cluster/pacemaker/pacemaker.bash
+. "$drbd_here/../cluster/pacemaker/pacemaker.bash"
+# shellcheck source=test/cluster/setup/setup.bash
+. "$here/setup/setup.bash"
 # shellcheck source=test/guest/guest.bash
 . "$here/../guest/guest.bash"
 

@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Fuzzes the analysis of corosync-fplay --explain with any events of up to three daemons.  This
- * file replaces the reader of records, which test/unit/test_fplay.c gives damaged files.
+ * file replaces the reader of records, which test/unit/tools/fplay/test_fplay_file.c gives damaged
+ * files.
  */
 #include "test/fuzz/input.h"
 #include "tools/fplay/fplay_find.h"

@@ -49,7 +49,7 @@ test_layer_make()	# DIRECTORY
 	work=/srv fault=/srv/fault resource_agent > "$1/usr/lib/ocf/resource.d/test/place"
 	work=/srv fence_agent > "$1/usr/sbin/fence_switch"
 	chmod +x "$1/usr/lib/ocf/resource.d/test/place" "$1/usr/sbin/fence_switch"
-	cp "$fault" "$(program test/cluster/witness)" "$(program test/replica/worker)" \
+	cp "$fault" "$(program test/cluster/chaos/witness)" "$(program test/replica/worker)" \
 	    "$here/../qualify/by-hand" "$work/share/"
 	cat > "$work/share/client" <<- 'END'
 		exec /srv/witness "$(date +%s)00000" 25 > "/srv/seen/$(date +%s%N)-$(uname -n)"

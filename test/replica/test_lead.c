@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The timing of handovers and idle hangs, on a scripted clock.  test/cluster/replica_lead.test has
- * real programs.
+ * The timing of handovers and idle hangs, on a scripted clock.
+ * test/cluster/replicas/replica_lead.test has real programs.
  */
 #include <stdio.h>
 

@@ -19,7 +19,7 @@ export SIM_MIXED="$PWD/test/sim/released/$commit"
 # The headers of the release come first, so only the list of calls is taken from this tree.
 release_take()
 {
-	bash "$top/test/cluster/upgrade_$commit.test" --build
+	bash "$top/test/cluster/upgrades/upgrade_$commit.test" --build
 	mkdir -p "$SIM_MIXED"
 	find "$(realpath "$release/.libs")" -name '*.so' ! -name 'lib*' \
 	    -exec ln -sf -t "$SIM_MIXED" {} +

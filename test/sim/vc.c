@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "test/sim/campaign.h"
+#include "test/sim/runner/campaign.h"
 #include "test/sim/cpg/cpg.h"
 #include "test/sim/mixed/mixed.h"
 

@@ -3,7 +3,7 @@
  *
  * vs: the ring alone, its properties V1 to V14.
  */
-#include "test/sim/campaign.h"
+#include "test/sim/runner/campaign.h"
 #include "test/sim/mixed/mixed.h"
 
 typeof(rules_check) __real_rules_check, __wrap_rules_check;

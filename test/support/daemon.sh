@@ -4,7 +4,8 @@
 # A daemon of one node on the loopback interface, for tests that run in the build tree.  When the
 # test ends, its directory $dir is removed, and the processes in $processes are killed.
 # shellcheck shell=sh
-top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+top=$(cd "$(dirname "$0")" && pwd) || exit 99
+top=${top%/test/*}
 . "$top/test/support/check.sh"
 built corosync
 dir=$(mktemp -d "/tmp/$(basename "$0" .sh).XXXXXX") || exit 99

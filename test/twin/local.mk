@@ -7,7 +7,7 @@ EXTRA_DIST += test/twin/twin test/twin/side test/twin/history.py test/twin/recor
 	test/twin/costs.py test/twin/counters.py test/twin/stalls.py test/twin/bounds.py \
 	test/twin/administrator.py test/twin/configuration.py test/twin/edits.py \
 	test/twin/outcomes.py test/twin/outcomes.test
-cluster_tests += test/cluster/twin.test test/cluster/twin_edits.test
+cluster_tests += test/cluster/compatibility/twin.test test/cluster/compatibility/twin_edits.test
 TESTS += test/twin/compare.test test/twin/outcomes.test
 
 TWIN_SEEDS = 1-200

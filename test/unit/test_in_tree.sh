@@ -59,8 +59,9 @@ imitation_check()
 # The tests that are left out run the same programs in each kind of build.
 build_check()
 {
-	local readers=(scripts/{tidy,cycles} test/unit/test_{configure,headers,install,long}.sh
-	    test/unit/test_{man,pages,savings_readme,version}.sh)
+	local readers=(scripts/{tidy,cycles} test/unit/test_{configure,install,version}.sh
+	    test/unit/{include/test_headers,test/test_long,man/test_man,docs/test_pages}.sh
+	    test/unit/examples/savings/test_savings_readme.sh)
 	local source
 
 	export CONFIG_SHELL=/bin/sh	# libtool starts faster with a small shell.

@@ -38,12 +38,12 @@ END
 releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | \([0-9a-f]\{7,\}\) |.*/\2:\1/p' \
     docs/developers/formats.md)
 ok "only the latest release has an upgrade test" test \
-    "$(echo test/cluster/upgrade_*.test)" = \
-    "test/cluster/upgrade_$(test/support/releases | tail -n 1).test"
+    "$(echo test/cluster/upgrades/upgrade_*.test)" = \
+    "test/cluster/upgrades/upgrade_$(test/support/releases | tail -n 1).test"
 for release in $releases; do
 	commit=${release%:*} number=${release#*:}
 	ok "the files that $commit has stored are archived" \
-	    test -s "test/cluster/stored/$commit.tar.gz"
+	    test -s "test/cluster/upgrades/stored/$commit.tar.gz"
 	ok "$version is above $number of $commit" sort -C -u -V <<- END
 		$number
 		$version

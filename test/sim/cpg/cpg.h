@@ -11,13 +11,13 @@
  *         exec/ipc/conn.c, slow.c, backlog.c     production
  *         ipc.c                      replaces exec/ipc/server.c, work.c, poll.c: wake-ups, timers
  *       exec/services/, and the modules of the build: production
- *     node.c                         connects all this with a host of test/sim/host.c
+ *     node.c                         connects all this with a host of test/sim/ring/host.c
  *     guard.c, device.c, quorum.c    use and check libquorum, libvotequorum and their engines
  *     files.c                        changes the configuration files
  *     blocks.c                       is the storage of witnesses
  *
  * watch.c observes for C12 what waits for slow processes.  trace.c records what the processes did
- * and saw, and test/sim/check_c*.c check that.
+ * and saw, and test/sim/checks/check_c*.c check that.
  *
  *   client    runs the processes of one place on a host, one after the other
  *   session   one membership of one process in one group: from cpg_join() to its end
@@ -37,8 +37,8 @@
 #include <corosync/votequorum.h>
 
 #include "test/sim/cpg/ledger.h"
-#include "test/sim/lie.h"
-#include "test/sim/sim.h"
+#include "test/sim/checks/lie.h"
+#include "test/sim/ring/sim.h"
 
 #define CPG_GROUPS_MAX		4u
 #define CPG_CLIENTS_MAX		6u	/* clients of one host */

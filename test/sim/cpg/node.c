@@ -16,7 +16,7 @@
 #include "exec/services/engines_internal.h"
 #include "exec/ring/shell.h"
 #include "exec/store/store.h"
-#include "test/sim/cpg/everyday.h"
+#include "test/sim/quorum/everyday.h"
 #include "test/sim/mixed/mixed.h"
 
 #define BARRIER_SERVICE	0xffffu		/* the number that the daemon uses on the ring */

@@ -11,8 +11,8 @@
 
 #include "exec/base/assert.h"
 #include "exec/store/store.h"
-#include "test/sim/cpg/everyday.h"
-#include "test/sim/mutant.h"
+#include "test/sim/quorum/everyday.h"
+#include "test/sim/checks/mutant.h"
 
 #define EPILOGUE_NS	(3 * SEC_NS)
 #define MESSAGES_MIN	500u

@@ -13,7 +13,7 @@
 #include "exec/config/config.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 #include "exec/services/engines_internal.h"
-#include "test/sim/cpg/everyday.h"
+#include "test/sim/quorum/everyday.h"
 #include "test/sim/mixed/mixed.h"
 
 #define VISITS_MAX	3u

@@ -5,7 +5,7 @@
  */
 #ifndef SIM_MIXED_MIXED_H
 #define SIM_MIXED_MIXED_H
-#include "test/sim/sim.h"
+#include "test/sim/ring/sim.h"
 
 const char *mixed_directory(void);	/* NULL: all daemons have the present code */
 bool mixed_is_released(const struct totem *totem);
