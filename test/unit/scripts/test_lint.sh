@@ -132,8 +132,13 @@ if case_needs git "changed files" && case_needs clang-tidy-22 "changed files"; t
 	lints "so is a changed one" clang-tidy-22 1 'old.c:1'
 	commit "test: change"
 	lints "also after its commit" clang-tidy-22 1 'old.c:1'
+	git mv test/old.c test/moved.c && commit "treewide: move"
+	lints "and after a move" clang-tidy-22 1 'moved.c:1'
+	git mv test/moved.c test/old.c && commit "treewide: move back"
+	LINT_SINCE=$(git rev-parse HEAD~2)
+	lints "a file that has only moved is left out" clang-tidy-22 0 '^ok 1 - clang-tidy-22$'
 	cp test/new.c test/old.h
-	lints "so is a header that no changed file includes" clang-tidy-22 1 'old.h:1'
+	lints "a header that no changed file includes is read" clang-tidy-22 1 'old.h:1'
 	unset LINT_SINCE
 fi
 
