@@ -252,3 +252,7 @@ test/unit/examples/savings/test_saving%.o test/unit/examples/savings/savings_%.o
 test_unit_examples_savings_test_savings_LDFLAGS = -Wl,--wrap=malloc -Wl,--wrap=calloc \
 	-Wl,--wrap=realloc
 test_unit_examples_savings_test_savings_LDADD = $(CHECK_LIBS)
+unit_tests += test/unit/exec/daemon/test_instance
+test_unit_exec_daemon_test_instance_LDADD = $(core_test_libs)
+unit_tests += test/unit/exec/address/test_resolve
+test_unit_exec_address_test_resolve_LDADD = $(core_test_libs)

@@ -1,23 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Tests smaller parts of the daemon: the state file, instances, names and addresses.
+ * Tests the file that keeps the ring number.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <netdb.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include "exec/daemon/instance.h"
-#include "exec/address/local.h"
-#include "exec/address/resolve.h"
 #include "exec/state/state.h"
 #include "test/support/libcheck.h"
 
@@ -26,7 +19,7 @@ static char dir[64];
 static void
 setup(void)
 {
-	(void) snprintf(dir, sizeof dir, "/tmp/test_core.XXXXXX");
+	(void) snprintf(dir, sizeof dir, "/tmp/test_state.XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(dir));
 }
 
@@ -38,8 +31,6 @@ teardown(void)
 	(void) snprintf(command, sizeof command, "rm -rf %s", dir);
 	ck_assert_int_eq(system(command), 0);
 }
-
-/* --- state ----------------------------------------------------------------------------------- */
 
 /* Each changed byte and each wrong length is detected. */
 START_TEST(state_file_is_guarded)
@@ -179,160 +170,11 @@ START_TEST(state_numbers_of_the_clock)
 }
 END_TEST
 
-/* --- instances ------------------------------------------------------------------------------- */
-
-START_TEST(instance_names)
-{
-	static const struct instance_paths none = { "", "", "", "", "" };
-	const struct instance_paths file = { "", "/opt/state", "/r", "/s", "" };
-	char service[INSTANCE_SERVICE_MAX];
-	struct instance instance;
-
-	ck_assert(instance_name_ok("a-B_9"));
-	ck_assert(!instance_name_ok(""));
-	ck_assert(!instance_name_ok("../x"));
-	ck_assert(!instance_name_ok("a.b"));
-	ck_assert(!instance_name_ok("123456789012345678901234567890123"));
-	ck_assert_int_eq(instance_init(&instance, "n1", &file), 0);
-	ck_assert_str_eq(instance.run_dir, "/r-n1");
-	ck_assert_str_eq(instance.state_dir, "/opt/state");
-	instance_service_name(&instance, "cpg", service);
-	ck_assert_str_eq(service, "cpg-n1");
-	ck_assert_int_eq(setenv("COROSYNC_INSTANCE", "bad/name", 1), 0);
-	ck_assert_int_eq(instance_init(&instance, "", &none), -EINVAL);
-	ck_assert_int_eq(setenv("COROSYNC_INSTANCE", "env", 1), 0);
-	ck_assert_int_eq(instance_init(&instance, "", &file), 0);
-	ck_assert_str_eq(instance.name, "env");
-	ck_assert_int_eq(unsetenv("COROSYNC_INSTANCE"), 0);
-	ck_assert_int_eq(instance_init(&instance, "", &file), 0);
-	ck_assert_str_eq(instance.run_dir, "/r");
-	instance_service_name(&instance, "cpg", service);
-	ck_assert_str_eq(service, "cpg");
-}
-END_TEST
-
-START_TEST(instance_paths_of_the_machine)
-{
-	struct instance_paths paths = { CS_RUNSTATEDIR "/corosync", "", "", "", "" };
-	struct instance instance;
-
-	ck_assert_int_eq(setenv("STATE_DIRECTORY", "/managed:/second", 1), 0);
-	ck_assert_int_eq(instance_init(&instance, "", &paths), 0);
-	ck_assert_str_eq(instance.state_dir, "/managed");
-	ck_assert_str_eq(instance.pid_file, CS_RUNSTATEDIR "/corosync.pid");
-	paths.option_run_dir = "";
-	ck_assert_int_eq(instance_init(&instance, "named", &paths), 0);
-	ck_assert_ptr_null(strstr(instance.state_dir, "managed"));
-	ck_assert_str_eq(instance.pid_file, "");
-	paths.file_state_dir = "/s";
-	paths.option_pid_file = "/p";
-	ck_assert_int_eq(instance_init(&instance, "", &paths), 0);
-	ck_assert_str_eq(instance.state_dir, "/s");
-	ck_assert_str_eq(instance.pid_file, "/p");
-	ck_assert_int_eq(unsetenv("STATE_DIRECTORY"), 0);
-}
-END_TEST
-
-START_TEST(instance_admits_one)
-{
-	const struct instance_paths paths = { dir, dir, "", "", "" };
-	struct instance instance, second;
-	pid_t child, holder = 0;
-	int status, fds[2];
-	char byte;
-
-	ck_assert_int_eq(instance_init(&instance, "", &paths), 0);
-	ck_assert_int_eq(pipe(fds), 0);
-	child = fork();
-	ck_assert_int_ge(child, 0);
-	if (child == 0) {
-		(void) close(fds[1]);
-		status = instance_lock(&instance, &holder);
-		/* Keep the instance until the parent closes the pipe. */
-		(void) !read(fds[0], &byte, 1);
-		_exit(status == 0 ? 0 : 1);
-	}
-	(void) close(fds[0]);
-	ck_assert_int_eq(instance_init(&second, "", &paths), 0);
-	for (int i = 0; i < 500; i++) {
-		status = instance_lock(&second, &holder);
-		if (status == -EBUSY)
-			break;
-		instance_unlock(&second);
-		(void) poll(nullptr, 0, 10);
-	}
-	ck_assert_int_eq(status, -EBUSY);
-	ck_assert_int_eq(holder, child);
-	(void) close(fds[1]);
-	ck_assert_int_eq(waitpid(child, &status, 0), child);
-	ck_assert_int_eq(status, 0);
-	ck_assert_int_eq(instance_lock(&second, &holder), 0);
-	instance_unlock(&second);
-}
-END_TEST
-
-START_TEST(instance_directories)
-{
-	char path[128];
-	struct stat st;
-
-	(void) snprintf(path, sizeof path, "%s/a/b/c", dir);
-	ck_assert_int_eq(instance_dir_make(path, 0700), 0);
-	ck_assert_int_eq(stat(path, &st), 0);
-	ck_assert_uint_eq(st.st_mode & 0777, 0700);
-	ck_assert_int_eq(instance_dir_make(path, 0700), 0);
-	ck_assert_int_eq(chmod(path, 0777), 0);
-	ck_assert_int_eq(instance_dir_make(path, 0700), -EPERM);
-	file_put("file", "x", 1);
-	(void) snprintf(path, sizeof path, "%s/file", dir);
-	ck_assert_int_eq(instance_dir_make(path, 0700), -ENOTDIR);
-}
-END_TEST
-
-/* --- names and addresses --------------------------------------------------------------------- */
-
-static void
-on_answer(void *answer, void *question)
-{
-	*(struct resolve_answer *) answer = ((struct resolve_question *) question)->answer;
-}
-
-START_TEST(names_resolve_in_a_thread)
-{
-	struct addrinfo *list;
-	const struct addrinfo hints = { .ai_family = AF_INET, .ai_socktype = SOCK_DGRAM };
-	/* On a machine without /etc/hosts even this name may be unknown, and then its error must
-	 * arrive. */
-	const int expected = getaddrinfo("localhost", nullptr, &hints, &list);
-	struct resolve_answer answers[2] = {};
-	static struct work_queue queue;
-	struct net_address address;
-
-	if (expected == 0)
-		freeaddrinfo(list);
-	ck_assert(resolve_numeric("127.0.0.1", CONFIG_IP_4, &address));
-	ck_assert(!resolve_numeric("127.0.0.1", CONFIG_IP_6, &address));
-	ck_assert(resolve_numeric("::1", CONFIG_IP_46, &address));
-	ck_assert(!resolve_numeric("localhost", CONFIG_IP_46, &address));
-	ck_assert_int_eq(resolve_ask(&queue, "localhost", CONFIG_IP_4, on_answer, &answers[0]), 0);
-	ck_assert_int_eq(resolve_ask(&queue, "127.0.0.9", CONFIG_IP_4, on_answer, &answers[1]), 0);
-	for (int i = 0; i < 2; i++)
-		ck_assert(work_report(20000));
-	ck_assert_str_eq(answers[0].name, "localhost");
-	ck_assert_int_eq(answers[0].error, expected);
-	if (expected == 0)
-		ck_assert_uint_eq(ntohl(answers[0].address[0].sa.v4.sin_addr.s_addr) >> 24, 127);
-	ck_assert_str_eq(answers[1].name, "127.0.0.9");
-	ck_assert_int_eq(answers[1].error, 0);
-	ck_assert_uint_eq(ntohl(answers[1].address[0].sa.v4.sin_addr.s_addr), 0x7f000009u);
-}
-END_TEST
-
 int
 main(void)
 {
-	Suite *suite = suite_create("core");
-	TCase *tc = tcase_create("core");
+	Suite *suite = suite_create("state");
+	TCase *tc = tcase_create("state");
 	SRunner *runner = srunner_create(suite);
 	int failed;
 
@@ -346,11 +188,6 @@ main(void)
 	tcase_add_test(tc, state_numbers_of_the_clock);
 	tcase_add_test(tc, state_that_is_no_file);
 	tcase_add_test(tc, state_without_storage);
-	tcase_add_test(tc, instance_names);
-	tcase_add_test(tc, instance_paths_of_the_machine);
-	tcase_add_test(tc, instance_admits_one);
-	tcase_add_test(tc, instance_directories);
-	tcase_add_test(tc, names_resolve_in_a_thread);
 	srunner_run_all(runner, CK_NORMAL);
 	failed = srunner_ntests_failed(runner);
 	srunner_free(runner);
