@@ -76,24 +76,12 @@ EXTRA_DIST += test/package/install.test test/package/packages.test test/package/
 	test/systemd/systemd.test test/cluster/compatibility/conversion.test test/package/release \
 	test/package/upgrade.test test/package/rpm.test test/package/in-suite \
 	test/package/refused.test test/package/sam.test
-.PHONY: check-archive check-packages check-systemd
-check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
-	$(srcdir)/test/package/packages.test deb
-	$(srcdir)/test/package/upgrade.test deb
-	$(srcdir)/test/package/refused.test deb
-	$(srcdir)/test/package/sam.test deb
-	srcdir=$(srcdir) $(srcdir)/test/cluster/compatibility/conversion.test
+.PHONY: check-archive
 check-archive: dist
 	$(srcdir)/test/package/install.test $(distdir).tar.gz $(srcdir)
-check-systemd: deb
-	$(srcdir)/test/systemd/systemd.test deb
 
 TESTS += test/unit/tools/setup/test_switch.py test/unit/tools/setup/test_probe.py
 EXTRA_DIST += test/unit/tools/setup/test_switch.py test/systemd/containers.bash \
 	test/systemd/switch.test test/systemd/cluster.bash test/systemd/switch.xml \
 	test/systemd/switch_agent test/systemd/switch_system.test \
 	test/unit/tools/setup/test_probe.py
-.PHONY: check-switch
-check-switch: deb
-	$(srcdir)/test/systemd/switch.test deb $(SWITCH_PARTS)
-	test -n "$(SWITCH_PARTS)" || $(srcdir)/test/systemd/switch_system.test deb

@@ -43,15 +43,6 @@ installation.cache/output: Makefile $(PROGRAMS) $(LTLIBRARIES) $(SCRIPTS) $(DATA
 mostlyclean-local:
 	rm -rf installation.cache ci
 
-# A first signal: the rules of the tree, tests without input or output, and some seeds.
-quick_units = $(filter $(addprefix test/unit/test_,base config% core cpg reload store sync totem \
-	votequorum_engine votequorum_rules) test/replica/scenes,$(check_PROGRAMS))
-.PHONY: check-quick
-check-quick: $(quick_units) test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)
-	$(MAKE) check-TESTS check_PROGRAMS= check_LTLIBRARIES= \
-	    TESTS='scripts/tidy scripts/cycles test/sim/scenarios.sh $(quick_units)'
-	test/sim/vs --seeds 1 20 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
-
 unit_programs = $(unit_tests) $(daemon_tests)
 
 # A build of its own, so that the daemon, its engines (modules) and its clients all have the
@@ -74,7 +65,7 @@ asan_unit_parts = corosync lastword $(addprefix corosync-,cfgtool cmapctl cpgtoo
 	$(filter-out %/replay_totem,$(filter test/fuzz/replay_%,$(check_PROGRAMS)))
 
 .PHONY: asan-build asan-build-unit
-.PHONY: check-asan check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
+.PHONY: check-asan-sim check-asan-faults check-asan-cluster
 # libtool starts faster with a small shell.
 asan-build-unit:
 	source=$$($(srcdir)/scripts/unconfigured asan/source) || exit; \
@@ -84,9 +75,6 @@ asan-build-unit:
 	cd asan && $(MAKE) $(quick_libtool) $(asan_unit_parts)
 asan-build: asan-build-unit
 	cd asan && $(MAKE) check TESTS=
-check-asan: check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
-check-asan-unit: asan-build-unit
-	cd asan && $(abs_top_srcdir)/test/queue $(asan_units)
 check-asan-sim: asan-build
 	cd asan && test/sim/vs --seeds $(ASAN_FIRST) $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 \
 	    --quiet

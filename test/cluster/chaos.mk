@@ -9,7 +9,3 @@ EXTRA_DIST += test/cluster/chaos/chaos_faults.bash test/cluster/chaos/chaos_chec
 chaos_programs = test/cluster/counter test/cluster/cpgload test/cluster/fault \
 	test/cluster/quorumclient test/cluster/samproc test/cluster/chaos/witness \
 	test/replica/judge test/replica/worker
-.PHONY: check-chaos
-check-chaos: all $(chaos_programs)
-	CHAOS_SECONDS=$${CHAOS_SECONDS:-3600} CHAOS_SEED=$${CHAOS_SEED:-$$(($$(date +%s) % 1000000))} \
-		bash $(srcdir)/test/cluster/chaos/chaos.test

@@ -198,10 +198,6 @@ test_cluster_false_clock_la_SOURCES = test/cluster/false_clock.c
 test_cluster_false_clock_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
 test_cluster_false_clock_la_LIBADD = -ldl
 
-.PHONY: check-causes
-check-causes: all test/cluster/fault test/cluster/cpgload
-	bash $(top_srcdir)/test/cluster/diagnosis/causes.test
-
 include test/cluster/chaos.mk
 include test/cluster/cpgload.mk
 include test/cluster/libquorum.mk
@@ -212,14 +208,6 @@ include test/cluster/savings.mk
 # The upgrade tests keep their builds of the released versions until `make distclean`.
 distclean-local:
 	rm -rf test/cluster/released test/cluster/unpacked* test/twin/results
-
-.PHONY: check-fences
-check-fences: all test/cluster/cpgload test/cluster/fault test/cluster/synced_disk.la
-	bash $(srcdir)/test/cluster/diagnosis/fence.test 1 100
-
-.PHONY: check-cluster
-check-cluster:
-	$(MAKE) check TESTS='$(cluster_tests)'
 
 check_LTLIBRARIES += test/cluster/toy.la
 test_cluster_toy_la_SOURCES = test/cluster/toy.c

@@ -3,7 +3,3 @@
 check_PROGRAMS += test/dlm/count
 test_dlm_count_SOURCES = test/dlm/count.c
 EXTRA_DIST += test/dlm/dlm.test test/dlm/node
-
-.PHONY: check-dlm
-check-dlm: all test/dlm/count test/cluster/cpgload test/cluster/fault
-	bash $(srcdir)/test/dlm/dlm.test

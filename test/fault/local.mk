@@ -14,9 +14,3 @@ test_fault_faults_SOURCES = test/fault/daemons.c test/fault/fault.h test/fault/i
 test_fault_faults_LDADD = libcore.la libbase.la libcpg.la libcfg.la libcorosync_common.la -lpthread
 TESTS += test/fault/sample.sh
 EXTRA_DIST += test/fault/sample.sh
-
-# This target runs all faults.  It is not part of make check.
-.PHONY: check-faults
-check-faults: all
-	$(MAKE) check TESTS=
-	test/fault/faults

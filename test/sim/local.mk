@@ -26,7 +26,7 @@ libsim_la_LIBADD = libtotem.la libbase.la
 
 check_PROGRAMS += test/sim/vs
 test_sim_vs_SOURCES = test/sim/runner/campaign.c test/sim/runner/campaign.h \
-	test/sim/runner/campaign_long.c test/sim/runner/command.c test/sim/vs.c
+	test/sim/runner/command.c test/sim/vs.c
 test_sim_vs_LDADD = libsim.la -ldl
 # With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
 mixed_sources = test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
@@ -41,19 +41,19 @@ test_sim_vs_LDFLAGS = $(AM_LDFLAGS) $(mixed_ldflags) -Wl,--wrap=rules_check
 # loader, its synchronisation and its connections to clients.  It loads the engines of this build.
 check_PROGRAMS += test/sim/vc
 test_sim_vc_SOURCES = test/sim/runner/campaign.c test/sim/runner/campaign.h \
-	test/sim/runner/campaign_long.c test/sim/runner/command.c test/sim/vc.c test/sim/cpg/cpg.h \
-	test/sim/cpg/ipc.c test/sim/cpg/judge.c test/sim/cpg/ledger.h test/sim/cpg/lies.c \
-	test/sim/cpg/link.c test/sim/cpg/node.c test/sim/cpg/program.c test/sim/cpg/run.c \
-	test/sim/cpg/teller.c test/sim/cpg/trace.c test/sim/cpg/watch.c test/sim/quorum/flapping.c \
-	test/sim/cpg/wire.c test/sim/cpg/wire.h test/sim/checks/check_c01_order.c \
-	test/sim/checks/check_c02_views.c test/sim/checks/check_c03_join_point.c \
-	test/sim/checks/check_c04_leave_point.c test/sim/checks/check_c05_members_only.c \
-	test/sim/checks/check_c06_no_ghosts.c test/sim/checks/check_c07_self_delivery.c \
-	test/sim/checks/check_c08_whole.c test/sim/checks/check_c09_barrier.c \
-	test/sim/checks/check_c10_paused.c test/sim/checks/check_c11_rejoin.c \
-	test/sim/checks/check_c12_flow.c test/sim/checks/check_safe.c \
-	test/sim/checks/check_savings.c test/sim/checks/check_prefix.c exec/services/engines.c \
-	exec/services/engines.h exec/services/engines_internal.h exec/services/engines_change.c \
+	test/sim/runner/command.c test/sim/vc.c test/sim/cpg/cpg.h test/sim/cpg/ipc.c \
+	test/sim/cpg/judge.c test/sim/cpg/ledger.h test/sim/cpg/lies.c test/sim/cpg/link.c \
+	test/sim/cpg/node.c test/sim/cpg/program.c test/sim/cpg/run.c test/sim/cpg/teller.c \
+	test/sim/cpg/trace.c test/sim/cpg/watch.c test/sim/quorum/flapping.c test/sim/cpg/wire.c \
+	test/sim/cpg/wire.h test/sim/checks/check_c01_order.c test/sim/checks/check_c02_views.c \
+	test/sim/checks/check_c03_join_point.c test/sim/checks/check_c04_leave_point.c \
+	test/sim/checks/check_c05_members_only.c test/sim/checks/check_c06_no_ghosts.c \
+	test/sim/checks/check_c07_self_delivery.c test/sim/checks/check_c08_whole.c \
+	test/sim/checks/check_c09_barrier.c test/sim/checks/check_c10_paused.c \
+	test/sim/checks/check_c11_rejoin.c test/sim/checks/check_c12_flow.c \
+	test/sim/checks/check_safe.c test/sim/checks/check_savings.c \
+	test/sim/checks/check_prefix.c exec/services/engines.c exec/services/engines.h \
+	exec/services/engines_internal.h exec/services/engines_change.c \
 	exec/services/host_clients.c exec/services/host_nodes.c exec/services/engines_keys.c \
 	exec/services/engines_load.c exec/services/host.c exec/services/host_ring.c \
 	exec/services/host_spare.c exec/services/engines_pmxcfs.c exec/services/host_config.c \
@@ -117,35 +117,11 @@ EXTRA_DIST += test/sim/seeds.sh test/sim/scenarios.sh test/sim/scenarios test/si
 update-traces: test/sim/vs$(EXEEXT)
 	SIM_UPDATE=yes srcdir='$(srcdir)' $(srcdir)/test/sim/scenarios.sh
 
-# Runs 100,000 seeds, which takes hours.  The progress is kept in test/sim/long.state, so a stopped
-# run goes on from there.  Remove this file to start again.
-LONG_SEEDS = 100000
-LONG_JOBS = 2
-check-long: test/sim/vs$(EXEEXT)
-	test/sim/vs --seeds 1 $(LONG_SEEDS) --jobs $(LONG_JOBS) --quiet \
-		--resume test/sim/long.state
-# The same for process groups.
-check-long-groups: test/sim/vc$(EXEEXT)
-	test/sim/vc --seeds 1 $(LONG_SEEDS) --jobs $(LONG_JOBS) --quiet \
-		--resume test/sim/long-groups.state
-# Quorum alone, with many more partitions and restarts in less time.
-QUORUM_SEEDS = 20000
-check-long-quorum: test/sim/vc$(EXEEXT)
-	SIM_QUORUM=only test/sim/vc --seeds 1 $(QUORUM_SEEDS) --nodes-min 2 --nodes-max 12 \
-		--seconds 15 --jobs $(LONG_JOBS) --quiet --resume test/sim/long-quorum.state
-# Everyday histories, in which healthy nodes go on and two sides never have quorum.
-check-long-progress: test/sim/vc$(EXEEXT)
-	SIM_QUORUM=progress test/sim/vc --seeds 1 $(QUORUM_SEEDS) --nodes-min 2 --nodes-max 9 \
-		--jobs $(LONG_JOBS) --quiet --resume test/sim/long-progress.state
-.PHONY: check-long-quorum check-long-progress
-DISTCLEANFILES += test/sim/long-quorum.state test/sim/long-progress.state
-
 coverage-sim: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT) test/sim/scenario$(EXEEXT)
 	$(foreach name,vs vc scenario,COVERAGE_PARTS_$(name)='$(test_sim_$(name)_OBJECTS) \
 	$(patsubst %.la,.libs/%.a,$(test_sim_$(name)_LDADD)) $(test_sim_$(name)_LDFLAGS)') \
 	$(srcdir)/test/sim/coverage.sh '$(srcdir)' $(filter %.c,$(libtotem_la_SOURCES))
-.PHONY: update-traces check-long check-long-groups coverage-sim
-DISTCLEANFILES += test/sim/long.state test/sim/long-groups.state
+.PHONY: update-traces coverage-sim
 TESTS += test/sim/groups.sh test/sim/sample.sh test/sim/shrink.sh
 EXTRA_DIST += test/sim/half.sh test/sim/groups.sh test/sim/sample.sh test/sim/shrink.sh
 

@@ -30,7 +30,6 @@ struct worker {
 	struct sim_result result;
 };
 
-static FILE *failed_list;		/* the list of failed seeds; NULL: it is not kept */
 static struct sim *campaign_sim;	/* the child's simulator, for the assertion handler */
 static int campaign_fd;
 
@@ -172,10 +171,6 @@ campaign_collect(const struct campaign *campaign, const struct worker *worker,
 	if (worker->result.failed == 0)
 		return;
 	(*failed_count)++;
-	if (failed_list != nullptr)
-		(void) fprintf(failed_list, "failed %" PRIu64 " %" PRIu32 " %s\n", worker->seed,
-		    worker->nodes,
-		    campaign_property_name(campaign->subject, worker->result.failed));
 	(void) printf("FAILED seed %" PRIu64 ": %s: %s\n"
 	    "       replay: %s --seed %" PRIu64 " --nodes %" PRIu32 " --seconds %" PRIu64
 	    " --trace\n", worker->seed,
@@ -249,23 +244,6 @@ campaign_run(const struct campaign *campaign)
 		tally_print(stdout);
 	(void) printf("%" PRIu64 " passed, %" PRIu64 " failed\n", sum.runs > failed_count ?
 	    sum.runs - failed_count : 0, failed_count);
-	return failed_count;
-}
-
-uint64_t
-campaign_step(const struct campaign *campaign, uint64_t *ret_simulated_ns, char *failed_seeds,
-    size_t size)
-{
-	struct sim_result sum = {};
-	uint64_t failed_count;
-
-	failed_seeds[0] = '\0';
-	failed_list = fmemopen(failed_seeds, size, "w");
-	failed_count = campaign_seeds(campaign, &sum);
-	if (failed_list != nullptr)
-		(void) fclose(failed_list);
-	failed_list = nullptr;
-	*ret_simulated_ns = sum.simulated_ns;
 	return failed_count;
 }
 

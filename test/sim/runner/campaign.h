@@ -31,11 +31,6 @@ struct campaign {
 
 /* Returns the number of failed seeds. */
 uint64_t campaign_run(const struct campaign *campaign);
-/* The same in steps.  The progress is kept in a file, so that a stopped campaign can go on. */
-uint64_t campaign_long(const struct campaign *campaign, const char *state_file);
-/* Runs one step of campaign_long(). */
-uint64_t campaign_step(const struct campaign *campaign, uint64_t *ret_simulated_ns,
-    char *failed_seeds, size_t size);
 /* Returns the number of mutants that survived. */
 uint64_t campaign_mutants(const struct campaign *campaign);
 const char *campaign_property_name(const struct subject *subject, uint32_t failed);

@@ -16,7 +16,7 @@ static const char usage[] =
     " [--trace] [--tell] [--quiet]\n"
     "       %s --seeds FROM COUNT [--nodes-min A] [--nodes-max B] [--jobs J] [--seconds S]"
     " [--quiet]\n"
-    "          [--only PROPERTY] [--until-failed] | [--resume STATE_FILE]\n"
+    "          [--only PROPERTY] [--until-failed]\n"
     "       %s --check-mutants [--seeds FROM COUNT]\n"
     "       %s --scenario FILE [--draw N] [--trace] [--tell]\n"
     "       %s --shrink (--seed N [--nodes K] | --scenario FILE) [--limit SECONDS]"
@@ -35,7 +35,7 @@ struct arguments {
 	struct campaign campaign;
 	bool many, mutants;
 	bool trace, quiet, tell, shrink;
-	const char *scenario, *write, *state_file;
+	const char *scenario, *write;
 	struct plan plan;
 	uint64_t limit_seconds, draw;
 };
@@ -145,7 +145,6 @@ argument_file(struct arguments *a, const char *name, const char *value)
 		const char **file;
 	} files[] = {
 		{ "--scenario", &a->scenario }, { "--write", &a->write },
-		{ "--resume", &a->state_file },
 	};
 
 	for (size_t i = 0; value != nullptr && i < sizeof files / sizeof *files; i++) {
@@ -207,8 +206,6 @@ arguments_read(struct arguments *a, int argc, char **argv)
 		if (taken < 0)
 			return taken;
 	}
-	if (a->state_file != nullptr && a->campaign.only != 0)
-		return -EINVAL;		/* the file does not store which property was checked */
 	if (a->draw != 0 && a->scenario == nullptr)
 		return -EINVAL;
 	if (a->trace)
@@ -386,8 +383,6 @@ command_main(int argc, char **argv, const struct subject *subject)
 	}
 	if (a.mutants)
 		return campaign_mutants(&a.campaign) == 0 ? 0 : 1;
-	if (a.many && a.state_file != nullptr)
-		return campaign_long(&a.campaign, a.state_file) == 0 ? 0 : 1;
 	if (a.many)
 		return campaign_run(&a.campaign) == 0 ? 0 : 1;
 	status = run_single(&a);
