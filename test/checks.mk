@@ -30,6 +30,13 @@ test-build-ci test-build-all: all
 test-names:
 	@echo $(TESTS) $(addprefix asan/,$(asan_units))
 
+# test/run finds the tests of a source file from these variables.
+EXTRA_DIST += test/run
+test_variables = TESTS PROGRAMS check_PROGRAMS check_LTLIBRARIES %_SOURCES %_LDADD %_LIBADD %_covers
+.PHONY: test-variables
+test-variables:
+	@: $(foreach name,$(filter $(test_variables),$(.VARIABLES)),$(info variable $(name) $($(name))))
+
 # Optimizing these tests takes longer than running them.  The product's objects keep their flags.
 test/unit/%.o test/daemon/%.o: CFLAGS += -O0 -U_FORTIFY_SOURCE
 test/unit/exec/engines/votequorum/test_votequorum_cases.o: CFLAGS += -O1

@@ -91,3 +91,8 @@ daemon_scripts += test/daemon/tools/replicatool/test_backups.sh
 
 # --- tools/top ---
 daemon_scripts += test/daemon/tools/top/test_metrics.sh test/daemon/tools/top/test_top.sh
+
+# The sources whose tests these are, for test/run.
+test_daemon_exec_ipc_covers = lib/client
+test_daemon_lib_cfg_covers = lib/common
+test_daemon_lib_cpg_test_libcpg_covers = lib/client exec/engines/cpg

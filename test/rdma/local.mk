@@ -8,3 +8,6 @@ test_rdma_ports_LDADD = libnet.la libbase.la -ldl
 endif
 EXTRA_DIST += test/rdma/compare test/rdma/devices.bash test/rdma/lib.bash test/rdma/rdma.test \
 	test/rdma/scenario
+
+# The sources whose tests these are, for test/run.
+test_rdma_covers = exec/net/verbs exec/net/iba*

@@ -53,3 +53,7 @@ TESTS += test/replica/test_housekeeping
 check_PROGRAMS += test/replica/pinning
 test_replica_pinning_SOURCES = test/replica/pinning.c
 test_replica_pinning_LDADD = libcorosync_replica.la libsam.la
+
+# The sources whose tests these are, for test/run.
+test_replica_covers = lib/replica/core lib/replica/disk
+test_replica_test_calls_covers = lib/replica/driver

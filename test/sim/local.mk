@@ -179,3 +179,9 @@ check_PROGRAMS += test/sim/large
 test_sim_large_SOURCES = test/sim/measurements/large.c
 test_sim_large_LDADD = libsim.la
 TESTS += test/sim/large
+
+# The sources whose tests these are, for test/run.
+test_sim_covers = exec/totem exec/link
+test_sim_predict_covers = exec/engines/votequorum
+test_sim_vc_covers = exec/engines/cfg exec/engines/cpg exec/engines/quorum exec/engines/votequorum \
+	exec/services/sync.c

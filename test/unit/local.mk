@@ -297,7 +297,7 @@ unit_scripts += test/unit/scripts/test_lint.sh test/unit/scripts/test_tidy.sh
 EXTRA_DIST += test/unit/scripts/planted
 
 # --- test ---
-unit_scripts += test/unit/test/test_known.sh
+unit_scripts += test/unit/test/test_known.sh test/unit/test/test_run.sh
 
 # --- tools/fplay ---
 unit_scripts += test/unit/tools/fplay/test_fplay.sh
@@ -348,3 +348,8 @@ EXTRA_DIST += test/support/saved.py test/unit/tools/setup/crm_mon \
 
 # --- tools/witness ---
 unit_scripts += test/unit/tools/witness/test_witness.sh
+
+# The sources whose tests these are, for test/run.
+test_unit_exec_lastword_test_last_words_covers = exec/lastword
+test_unit_exec_totem_detector_test_stall_covers = exec/link/answers.c exec/totem/membership
+test_unit_lib_sam_test_sam_replica_covers = lib/replica/disk/directory.c
