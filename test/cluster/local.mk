@@ -33,6 +33,7 @@ distclean-local:
 	rm -rf test/cluster/released test/cluster/unpacked* test/twin/results
 
 # What several subjects share.
+EXTRA_DIST += test/cluster/README.md
 TESTS += test/cluster/deliveries.test
 check_PROGRAMS += test/cluster/backup test/cluster/counter test/cluster/cpgload \
 	test/cluster/device test/cluster/fault test/cluster/manager test/cluster/quorumclient \

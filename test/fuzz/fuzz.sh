@@ -12,6 +12,10 @@
 #	FUZZ_CC=clang-22	a compiler with libFuzzer (Debian: clang-22, libclang-rt-22-dev)
 #
 # New inputs are written to fuzz/corpus.TARGET and findings to fuzz/, both in the build tree.
+# Copy a finding to test/fuzz/corpus/TARGET/, where `make check` replays it.  The head of each
+# target_*.c describes its input.  This runs a million executions of two targets:
+#
+#	FUZZ_RUNS=1000000 FUZZ_SECONDS=0 FUZZ_BYTES=300 make check-fuzz FUZZ_TARGETS='door cfg'
 top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 cc=${FUZZ_CC:-clang-22}
 seconds=${FUZZ_SECONDS:-20}

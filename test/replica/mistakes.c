@@ -7,6 +7,8 @@
  * faults of faults.c.  The others each check one promise of progress.  Afterwards the operator
  * follows the advice of the replicas until all work again.  watcher.c and losses.c check what must
  * never happen.  sweep.c has the command line.
+ *
+ * `mistakes 1 10000` runs that many seeds.
  */
 #include "test/replica/mistakes.h"
 

@@ -9,6 +9,8 @@
 #	mixed.sh			plays a few seeds of each kind
 #	mixed.sh --build		only fills that directory, for SIM_MIXED
 #	mixed.sh COMMAND...		runs the command with SIM_MIXED set
+#
+# For example: SIM_QUORUM=only ../test/sim/mixed.sh test/sim/vc --seeds 1 2500
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
 cc=$("$top/test/support/compiler")

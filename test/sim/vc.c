@@ -2,6 +2,9 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * vc: process groups on the cores, their properties C1 to C17, and the savings bank on them.
+ *
+ *	vc --seeds 1 2000			a sweep; runner/command.c has all options
+ *	SIM_QUORUM=only vc --seeds 1 2000	all seeds have this mode of README.md
  */
 #include <dlfcn.h>
 #include <limits.h>

@@ -2,6 +2,9 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * vs: the ring alone, its properties V1 to V14.
+ *
+ *	vs --seeds 1 2000			a sweep; runner/command.c has all options
+ *	SIM_LARGE=yes vs --seeds 1 2000		all seeds have this mode of README.md
  */
 #include "test/sim/runner/campaign.h"
 #include "test/sim/mixed/mixed.h"

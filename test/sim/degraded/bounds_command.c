@@ -2,6 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Searches for bad days that break a bound, and plays those that are kept as scripts.
+ *
+ * `bounds 1 20000` runs that many seeds.
  */
 #include <glob.h>
 #include <inttypes.h>
