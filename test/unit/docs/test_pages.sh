@@ -54,7 +54,7 @@ named_releases()
 	releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | [0-9a-f]\{7,\} |.*/\1/p' \
 	    docs/developers/formats.md | sed 's/\./\\./g; s/^/(^|[^0-9.])/')
 	{ pages && echo man/*.[0-9]; } | tr ' ' '\n' |
-		grep -v -x -e ./NEWS.md -e docs/developers/formats.md -e test/README.md |
+		grep -v -x -e ./NEWS.md -e docs/developers/formats.md |
 		xargs grep -n -E -e "$releases"
 }
 
