@@ -83,6 +83,7 @@ replicas_rest(void)
 		for (unsigned int number = 1; number <= STORE_KEPT_MAX; number++)
 			simdisk_unlink(&p->disk, kept_name(number));
 		p->store.kept_number = p->core.disk.kept_number = 0;
+		p->store.kept_is_full = p->core.disk.kept_is_full = false;
 		all &= p->alive && p->core.view.votes;
 	}
 	return all;

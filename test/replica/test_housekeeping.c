@@ -155,6 +155,18 @@ thread_hangs(void)
 }
 
 static void
+digest_hangs(void)
+{
+	scene_begin("the thread of a digest hangs", "");
+	nodes[0].digest_ms = 1000000;
+	nodes[0].pins = true;
+	time_pass(CHECKS_MS, true);
+	check(!status_warns(&nodes[0].core), "a few seconds give no warning");
+	time_pass(SNAPSHOT_PATIENCE_NS / MS_NS, true);
+	check(says(0, "not compared") && acknowledges(0), "its replica warns, and serves");
+}
+
+static void
 copy_begin(const char *name, const char *others, const char *all)
 {
 	scene_begin(name, "");
@@ -214,6 +226,7 @@ main(int argc, char **argv)
 		core_init(&node->core, &(struct core_settings) {});
 	restore_waits();
 	thread_hangs();
+	digest_hangs();
 	digests_are_blamed();
 	hash_is_missing();
 	for (unsigned long number = first; number < first + seed_count; number++) {

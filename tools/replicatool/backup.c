@@ -107,8 +107,9 @@ piece_read(struct pace *pace, const struct member *donor, uint64_t position, uin
 		if (head.total != 0)
 			limit_ns = clock_now_ns() + options.timeout_ns;
 		else if (clock_now_ns() >= limit_ns)
-			fail("The program on node %" PRIu32 " has made no snapshot in time. A "
-			    "large state needs a longer --timeout.", donor->nodeid);
+			fail("The program on node %" PRIu32 " has made no snapshot in time. "
+			    "Its status tells if the callback hangs. A large state needs a longer "
+			    "--timeout.", donor->nodeid);
 		channel_pause();
 	}
 }

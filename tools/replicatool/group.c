@@ -26,6 +26,14 @@ group_add(struct group *group, uint32_t nodeid, uint32_t pid)
 	return at;
 }
 
+static int
+number_compare(const void *left, const void *right)
+{
+	const uint64_t *a = left, *b = right;
+
+	return (*a > *b) - (*a < *b);
+}
+
 void
 group_report_add(struct group *group, uint32_t nodeid, uint32_t pid,
     const struct operator_head *head, const uint8_t *data, size_t len)
@@ -44,6 +52,7 @@ group_report_add(struct group *group, uint32_t nodeid, uint32_t pid,
 	if (voter_count > 0 && head->serial >= group->voters_term) {
 		operator_words_copy(group->voter, data + word_count * WORD_BYTES,
 		    voter_count * WORD_BYTES);
+		qsort(group->voter, voter_count, WORD_BYTES, number_compare);
 		group->voter_count = voter_count;
 		group->voters_term = head->serial;
 	}

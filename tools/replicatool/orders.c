@@ -100,13 +100,22 @@ group_fail(const struct group *group, const char *why)
 static const char order_fate[] = "The time is over. The order lapses unless the replicas have "
     "begun to carry it out, so look at the status.";
 
-/* Whether a READY replica that the command is about reports this. */
 static bool
-group_reports(const struct group *group, enum report what)
+group_lags(const struct group *group)
 {
 	MEMBERS_FOREACH(member, group)
-		if (member_is_ready(member) && member->says[what] != 0
-		    && (options.all || options.any || member->nodeid == local_nodeid))
+		if (member_is_ready(member) && member->says[REPORT_BEHIND] != 0
+		    && (options.all || member->nodeid == local_nodeid))
+			return true;
+	return false;
+}
+
+/* This concerns all replicas, also one that has no digest now and therefore reports nothing. */
+static bool
+group_is_disputed(const struct group *group)
+{
+	MEMBERS_FOREACH(member, group)
+		if (member_is_ready(member) && member->says[REPORT_DISPUTED] != 0)
 			return true;
 	return false;
 }
@@ -136,11 +145,11 @@ timeout_explain(const struct group *group)
 {
 	if (group->count == 0)
 		return "The time is over, and no such replica runs.";
-	if (group_reports(group, REPORT_DISPUTED))
+	if (group_is_disputed(group))
 		return "The time is over, and the digests of the replicas differ.";
 	if (options.any)
 		return "The time is over, and no replica is READY.";
-	if (group_reports(group, REPORT_BEHIND))
+	if (group_lags(group))
 		return "The time is over, and a replica lags behind a majority.";
 	return options.all ? incomplete_explain(group)
 	    : "The time is over, and this node has no READY replica.";
@@ -167,7 +176,7 @@ group_is_ready(const struct group *group, const struct member *)
 {
 	size_t count = 0;
 
-	if (group_reports(group, REPORT_DISPUTED))
+	if (group_is_disputed(group))
 		return false;
 	if (options.any)
 		return group_ready_count(group) > 0;

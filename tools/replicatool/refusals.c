@@ -143,6 +143,10 @@ restore_refusal(const struct group *group, const struct backup *backup, bool for
 		if (member->id == 0)
 			return refusal("All replicas must take part, also that on node %" PRIu32
 			    ". %s", member->nodeid, member->reason);
+		if (member->says[REPORT_KEPT_FULL] != 0 && !member_has_ended(member))
+			return refusal("The replica on node %" PRIu32 " has no room to keep its "
+			    "present state. Move the files replica.kept.* out of its directory "
+			    "first.", member->nodeid);
 		if (!force && member->says[REPORT_VERSION] < backup->words.version)
 			return refusal("The backup has version %" PRIu64
 			    ", and the program on node %" PRIu32 " is older. Upgrade it, or use "

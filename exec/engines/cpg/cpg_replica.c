@@ -64,7 +64,8 @@ refusal_log(struct cpg_engine *engine, const struct cpg_client *client,
 		return;
 	limiter->key = key;
 	engine->ops->log(engine->host, LOG_WARNING, "Process %d may not use a replica.  To allow "
-	    "it, add a section uidgid with the lines 'uid: %u' and 'replicas: %s', and reload.",
+	    "it, add a section uidgid with the lines 'uid: %u' and 'replicas: %s', and reload.  "
+	    "For a dynamic user, name its group with 'gid' instead.",
 	    (int) engine->ops->conn_pid(client->conn), uid, replica_name_text(replica, len, text));
 }
 

@@ -70,6 +70,7 @@ enum report {
 	REPORT_BY_NODES,	/* the majority is counted among these nodes */
 	REPORT_OUTVOTED,	/* a majority has had another digest */
 	REPORT_NEEDS_FORCE,	/* it waits, and only such replicas have the newest state */
+	REPORT_KEPT_FULL,	/* it would stop instead of replacing its stored state */
 	REPORT_WORDS
 };
 

@@ -46,6 +46,7 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_BY_NODES] = voters_count_by_nodes(voters),
 		[REPORT_OUTVOTED] = core->is_outvoted,
 		[REPORT_NEEDS_FORCE] = core->awaits_force && !core->stopped,
+		[REPORT_KEPT_FULL] = core->disk.kept_is_full && core->origin != 0,
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;

@@ -52,6 +52,7 @@ core_on_digest_return(struct core *core, bool is_pinned, uint64_t took_ns, uint6
 
 	assert(!check->is_pinned);
 	check->is_pinned = is_pinned;
+	check->pinned_ns = now_ns;
 	if (is_pinned && check->state == CHECK_MAKING)
 		check->state = CHECK_PINNED;
 	rest_extend(check, now_ns + CALLBACK_REST * took_ns);
@@ -73,6 +74,13 @@ core_on_digest_thread_end(struct core *core, uint64_t took_ns, uint64_t now_ns)
 	if (check->state == CHECK_PINNED)
 		check->state = CHECK_NONE;
 	rest_extend(check, now_ns + THREAD_REST * took_ns);
+}
+
+bool
+check_thread_is_overdue(const struct core *core)
+{
+	return core->check.is_pinned
+	    && core->health.look_ns >= core->check.pinned_ns + SNAPSHOT_PATIENCE_NS;
 }
 
 /* --- the verdict --------------------------------------------------------------------------- */

@@ -26,7 +26,7 @@ records_match(uint32_t a, uint32_t b)
 	return a != 0 && b != 0 && (a | RECORD_UNFORCED) == (b | RECORD_UNFORCED);
 }
 
-static bool
+bool
 node_knows_other(const struct core *core, uint64_t origin)
 {
 	return core->marks_history && core->node_history != 0

@@ -134,6 +134,8 @@ void rivals_vouch(struct core *core);
 void rivals_note(const struct core *core, const struct verdict *verdict);
 void rival_stop(struct core *core, const struct hello *own, const struct hello *log);
 
+/* The daemon has recorded a history with another origin. */
+bool node_knows_other(const struct core *core, uint64_t origin);
 /* A restart or restore has begun another history on this node since the directory was used. */
 bool state_is_replaced(const struct core *core);
 /* False: this replica stays out of the view that begins. */
@@ -188,6 +190,7 @@ void check_begin(struct core *core, const struct verdict *verdict, const struct 
 [[nodiscard]] bool check_admits_snapshot(struct core *core);
 /* Whether the replica may give its snapshot to another one. */
 bool check_allows_copy(const struct core *core);
+bool check_thread_is_overdue(const struct core *core);
 /* The state is a copy whose digest has never been that of a confirmed voter. */
 bool check_suspects_digest(const struct core *core);
 void check_fail(struct core *core, const char *what);

@@ -235,6 +235,7 @@ struct durability {			/* what the host's store has of this replica */
 	bool replaced;			/* by a backup or a skip, until the store has a snapshot */
 	bool keeps_journal;		/* the next snapshot may lack stored commands */
 	unsigned int kept_number;	/* of a file with such a state; 0: there is none */
+	bool kept_is_full;		/* no number is left for another one */
 	bool damaged;			/* the store has lost a state */
 	bool rotten;			/* its file must be written anew */
 	bool is_stand_in;		/* it was empty, and has got all that it has from others */
@@ -275,6 +276,7 @@ struct check {				/* the comparison of digests */
 		CHECK_PINNED		/* the callback has left the digest to a thread */
 	} state;
 	bool is_pinned;			/* that thread runs, perhaps for an earlier view */
+	uint64_t pinned_ns;		/* since then */
 	uint64_t rest_ns;		/* until then this replica computes no digest */
 	bool rest_is_untold;		/* in this view */
 	bool has_noted_cost;

@@ -52,6 +52,9 @@ ready_explain(const struct core *core)
 	else if (offer_thread_is_overdue(core))
 		why.text = "The replica is ready, but the thread that writes its snapshot is slow "
 		    "or hangs. Backups, new replicas and the compaction of a directory need it.";
+	else if (check_thread_is_overdue(core))
+		why.text = "The replica is ready, but the thread that computes its digest is slow "
+		    "or hangs. Its state is not compared with that of the others meanwhile.";
 	else if (core->offer.was_killed)
 		why.text = "The replica is ready, but the callback snapshot has failed. Its child "
 		    "process wrote nothing for too long, and was killed. The next one gets twice "
@@ -76,6 +79,10 @@ ready_explain(const struct core *core)
 		    "state of the others. Use corosync-replicatool restore to replace that.";
 	else if (core->disk.damaged)
 		why.text = "The replica is ready. Its directory was damaged, and is filled again.";
+	else if (core->disk.kept_is_full)
+		why.text = "The replica is ready, but its directory has no room for another "
+		    "replaced state. Check the files " STORE_KEPT_PREFIX "* with "
+		    "corosync-replicatool inspect, and then remove them.";
 	else if (core->disk.kept_number != 0)
 		why = (struct why) { REPLICA_READY, "The replica is ready. Its directory keeps a "
 		    "replaced state as " STORE_KEPT_PREFIX "#. Check that with "

@@ -95,9 +95,10 @@ core_on_snapshot_taken(struct core *core)
 }
 
 void
-core_on_kept(struct core *core, unsigned int number)
+core_on_kept(struct core *core, unsigned int number, bool is_full)
 {
 	core->disk.kept_number = number;
+	core->disk.kept_is_full = is_full;
 }
 
 void

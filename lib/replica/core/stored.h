@@ -52,7 +52,7 @@ void core_on_log_taken(struct core *core);
 /* It has taken a whole snapshot, and the log behind it. */
 void core_on_snapshot_taken(struct core *core);
 /* The highest number among the files that keep replaced states; 0: there is none. */
-void core_on_kept(struct core *core, unsigned int number);
+void core_on_kept(struct core *core, unsigned int number, bool is_full);
 /* Around each wait for the disk. */
 void core_on_write_begin(struct core *core, uint64_t now_ns);
 void core_on_write_end(struct core *core);

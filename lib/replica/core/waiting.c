@@ -194,6 +194,22 @@ outdated_explain(char text[REASON_BYTES], const struct round *round)
 	    "the newer ones, or lose their commands with corosync-replicatool restart.", nodes);
 }
 
+/* A restart would go on with that state, so the operator must hear of the other history first. */
+static bool
+survivor_may_be_old(const struct core *core, const struct verdict *verdict)
+{
+	return core->origin == 0 && verdict->best != nullptr && verdict->best->says.origin != 0
+	    && node_knows_other(core, verdict->best->says.origin);
+}
+
+static void
+old_survivor_explain(char text[REASON_BYTES], const struct hello *best)
+{
+	(void) snprintf(text, REASON_BYTES, "This node has had another history, so the state on "
+	    "node %u may be outdated. Check the paths and volumes, or restore a backup. A restart "
+	    "loses that other history.", (unsigned int) best->nodeid);
+}
+
 static void
 copies_explain(char text[REASON_BYTES], const struct core *core)
 {
@@ -241,7 +257,8 @@ loss_find(const struct core *core, const struct verdict *verdict)
 	if (volumes_are_awaited(core))
 		return "An earlier state is LOST. Check the paths and volumes, or restore a "
 		    "backup.";
-	return "An earlier state is LOST, because its replicas did not close. Restore a backup.";
+	return "An earlier state is LOST: its replicas did not close, or had directories. Restore "
+	    "a backup.";
 }
 
 static void
@@ -326,6 +343,8 @@ status_explain(struct core *core, const struct verdict *verdict)
 		loss_explain(text, core, verdict);
 	else if (is_outdated)
 		outdated_explain(text, &core->round);
+	else if (lacks_voters && survivor_may_be_old(core, verdict))
+		old_survivor_explain(text, verdict->best);
 	else if (lacks_voters && round_count(&core->round, HELLO_COPY) > 0)
 		copies_explain(text, core);
 	else

@@ -32,6 +32,18 @@ kept_find(const struct files *files)
 	return 0;
 }
 
+void
+kept_look(struct store *store)
+{
+	const struct files *files = store->journal.files;
+	uint64_t size;
+
+	store->kept_number = kept_find(files);
+	store->kept_is_full = store->kept_number == STORE_KEPT_MAX;
+	for (unsigned int number = 1; number < STORE_KEPT_MAX && store->kept_is_full; number++)
+		store->kept_is_full = files->size(files->context, kept_name(number), &size) == 0;
+}
+
 /* The file keeps its name too, so a power failure at any moment leaves a directory that starts. */
 int
 kept_add(const struct files *files, const char *file)

@@ -219,8 +219,8 @@ store_open(struct store *store, const struct files *files, const char *name, uin
 		error = journal_begin(store, core->settings.id);
 	store->used = files->size(files->context, STORE_USED_FILE, &size) == 0;
 	core_on_directory(core, store->used);
-	store->kept_number = kept_find(files);
-	core_on_kept(core, store->kept_number);
+	kept_look(store);
+	core_on_kept(core, store->kept_number, store->kept_is_full);
 	store->error = error;
 	return error == 0;
 }

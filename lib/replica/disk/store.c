@@ -252,7 +252,7 @@ journal_keep(struct store *store)
 	if (number < 0)
 		return number;
 	store->work.kept_number = (unsigned int) number;
-	store->kept_number = kept_find(store->journal.files);
+	kept_look(store);
 	return 0;
 }
 
@@ -349,7 +349,7 @@ store_done(struct store *store, struct core *core, uint64_t now_ns)
 	if (store->error == 0) {
 		upkeep_done(store, core, now_ns);
 		next_done(store, core, now_ns);
-		core_on_kept(core, store->kept_number);
+		core_on_kept(core, store->kept_number, store->kept_is_full);
 	}
 	if (store->error == 0 && store->work.keeps)
 		core_note(core, "The replaced state is kept as %s in the directory, where "

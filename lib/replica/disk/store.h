@@ -44,6 +44,7 @@ struct store {
 	struct journal journal;
 	bool has_snapshot, used;
 	unsigned int kept_number;	/* see kept_find() */
+	bool kept_is_full;
 	uint64_t snapshot_index;
 	uint64_t base_bytes;		/* the size of the journal when it began */
 	uint64_t serial, end, commit;	/* of the state and the log in the last batch */
@@ -101,6 +102,8 @@ void store_vanish(struct core *core);
 const char *kept_name(unsigned int number);
 /* Returns the highest number among the copies, or 0. */
 unsigned int kept_find(const struct files *files);
+/* Sets `kept_number` and `kept_is_full`. */
+void kept_look(struct store *store);
 /* Returns the number of the new copy, or a negative errno.  -EMLINK: all numbers are in use. */
 [[nodiscard]] int kept_add(const struct files *files, const char *file);
 

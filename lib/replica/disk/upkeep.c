@@ -70,7 +70,7 @@ upkeep_run(struct store *store)
 	int error = store->work.looks ? files->check(files->context, store->journal.file) : 0;
 
 	if (store->work.looks && store->kept_number != 0)
-		store->kept_number = kept_find(files);
+		kept_look(store);
 	if (error == 0 && store->work.probes)
 		error = journal_sync(&store->journal);
 	if (error == 0 && store->work.reads)

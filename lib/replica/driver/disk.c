@@ -23,7 +23,8 @@ error_explain(int error)
 	if (error == -EMLINK)
 		return "No name is left for a replaced state. Move " STORE_KEPT_PREFIX "* away";
 	if (error == -EXDEV)
-		return "It belongs to replicas of another name";
+		return "It belongs to replicas of another name, which corosync-replicatool inspect "
+		    "shows";
 	return error == -EPROTO ? "A later version has written it" : strerror(-error);
 }
 
