@@ -636,7 +636,7 @@ class Files(unittest.TestCase):
         module = "usr/lib/python3/shop.py"
         self.write("module/DEBIAN/control", f"Package: python3-corosync\nSource: corosync\n"
                    f"Version: {VERSIONS[OURS]}\nArchitecture: all\nMaintainer: none\n"
-                   "Description: none\n")
+                   "Breaks: corosync (<< 3.99~)\nDescription: none\n")
         self.write(f"module/{module}")
         must("dpkg-deb", "-Znone", "--build", str(self.root / "module"), str(node.home / OURS))
 

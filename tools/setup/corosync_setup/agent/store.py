@@ -168,9 +168,11 @@ class Store:
         (self.home / "diverted").mkdir(exist_ok=True)
         self.divert(True)
         # Our libraries break the distribution's daemon, so it leaves first and returns last.
+        # Those without a counterpart still do, until `release` removes them.
         files = sorted((self.top / side).glob("*.deb"), reverse=side == THEIRS)
         with debs.configuration_kept(self.root):
             _dpkg("--install", "--force-confold", "--auto-deconfigure",
+                  *(["--force-breaks"] if side == THEIRS else []),
                   *map(str, [*self.top.glob("needed/*.deb"), *files]))
 
     def release(self, side: str) -> None:
