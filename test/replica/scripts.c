@@ -344,6 +344,18 @@ long_absence(void)
 	run.lacks_release = false;
 }
 
+/* An older tool does not know that no name is left, so the replicas must not rely on this. */
+static void
+restore_refusal_pass(struct object saved)
+{
+	struct member taker;
+
+	require(!restore_order(first, saved, true, &taker),
+	    "advice: the tool orders a restore without room for a copy");
+	EACH(p)
+		p->core.disk.kept_is_full = false;
+}
+
 /* The last restore finds no name for a copy.  It works once the operator has made room. */
 static void
 many_restores(void)
@@ -360,6 +372,8 @@ many_restores(void)
 	for (unsigned int i = 0; i <= STORE_KEPT_MAX; i++) {
 		replaced[i] = first->object;
 		steps_run(PHASE_STEPS / 4);
+		if (i == STORE_KEPT_MAX)
+			restore_refusal_pass(saved);
 		require(restore_order(first, saved, true, &taker), "script: the order is refused");
 		steps_run(PHASE_STEPS / 2);
 	}
