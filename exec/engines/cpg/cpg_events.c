@@ -11,19 +11,24 @@
 
 #include "exec/engines/cpg/cpg_engine.h"
 
-static void
-event(struct cpg_engine *engine, struct cpg_client *client, enum cpg_wire_event function,
-    const struct iovec *iov, size_t iov_count)
+[[gnu::cold, gnu::noinline]] static void
+oversize_disconnect(struct cpg_engine *engine, const struct cpg_client *client,
+    enum cpg_wire_event function, size_t len)
 {
 	char why[96];
 
-	if (client == nullptr || engine->ops->event(engine->host, client->conn, function, iov,
-	    iov_count) != -EMSGSIZE)
-		return;
 	(void) snprintf(why, sizeof why, "%s of %zu bytes is more than its ring takes",
-	    function == CPG_EVENT_CONFCHG ? "a configuration" : "an event",
-	    ipc_iov_len(iov, iov_count));
+	    function == CPG_EVENT_CONFCHG ? "a configuration" : "an event", len);
 	engine->ops->disconnect(engine->host, client->conn, why);
+}
+
+static inline void
+event(struct cpg_engine *engine, struct cpg_client *client, enum cpg_wire_event function,
+    const struct iovec *iov, size_t iov_count)
+{
+	if (client != nullptr && engine->ops->event(engine->host, client->conn, function, iov,
+	    iov_count) == -EMSGSIZE)
+		oversize_disconnect(engine, client, function, ipc_iov_len(iov, iov_count));
 }
 
 static struct cpg_wire_address *
@@ -163,35 +168,41 @@ own_part(struct cpg_engine *engine, struct cpg_local *local, const struct cpg_me
 	cpg_reply(engine, local->client, good ? CS_OK : CS_ERR_TRY_AGAIN);
 }
 
+static void
+part_deliver(struct cpg_engine *engine, const struct cpg_group *group, uint32_t node_id,
+    uint32_t pid, const struct cpg_message *message, struct iovec *iov, size_t iov_count)
+{
+	struct cpg_wire_deliver_part part = { .node_id = node_id, .pid = pid,
+	    .flags = message->flags | CPG_WIRE_PART_LATE,
+	    .total_bytes = message->total_bytes };
+
+	iov[0] = ipc_iov(&part, sizeof part);
+	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next)
+		if (local->id == message->id && node_id == engine->ops->node_id(engine->host))
+			own_part(engine, local, message);
+		else if (!local->observes)
+			event(engine, local->client, CPG_EVENT_PART, iov, iov_count);
+}
+
 void
 cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
     uint32_t node_id, uint32_t pid, const struct cpg_message *message, const struct iovec *rest,
     size_t rest_count)
 {
 	struct cpg_wire_deliver head = { .node_id = node_id, .pid = pid };
-	struct cpg_wire_deliver_part part = { .node_id = node_id, .pid = pid,
-	    .flags = message->flags | CPG_WIRE_PART_LATE,
-	    .total_bytes = message->total_bytes };
-	enum cpg_wire_event function;
 	struct iovec iov[2 + CPG_REST_MAX];
 
-	if (message->type == CPG_MESSAGE_PART) {
-		function = CPG_EVENT_PART;
-		iov[0] = ipc_iov(&part, sizeof part);
-	} else {
-		function = CPG_EVENT_DELIVER;
-		iov[0] = ipc_iov(&head, sizeof head);
-	}
 	iov[1] = ipc_iov(message->payload, message->payload_len);
 	for (size_t i = 0; i < rest_count; i++)
 		iov[2 + i] = rest[i];
-	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next) {
-		if (function == CPG_EVENT_PART && local->id == message->id
-		    && node_id == engine->ops->node_id(engine->host))
-			own_part(engine, local, message);
-		else if (!local->observes)
-			event(engine, local->client, function, iov, 2 + rest_count);
-		else if (function == CPG_EVENT_DELIVER)
-			cpg_observer_deliver(engine, local, iov, 2 + rest_count);
+	if (message->type == CPG_MESSAGE_PART) {
+		part_deliver(engine, group, node_id, pid, message, iov, 2 + rest_count);
+		return;
 	}
+	iov[0] = ipc_iov(&head, sizeof head);
+	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next)
+		if (local->observes)
+			cpg_observer_deliver(engine, local, iov, 2 + rest_count);
+		else
+			event(engine, local->client, CPG_EVENT_DELIVER, iov, 2 + rest_count);
 }
