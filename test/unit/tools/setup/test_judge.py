@@ -408,7 +408,8 @@ class Readers(unittest.TestCase):
                     keys = Settings(Here(), text).all
                     for name, value in re.findall(r"^\s*(\w+): *(.*)$", found[0], re.M):
                         self.assertRegex(value, r"^\S+$")
-                        self.assertTrue(any(key.endswith(f".{name}") for key in keys), name)
+                        self.assertTrue(any(key.endswith(f".{name}") or key.startswith(
+                            f"uidgid.config.{name}.") for key in keys), name)
                 count += 1
         self.assertGreaterEqual(count, 8)
 
