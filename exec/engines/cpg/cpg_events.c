@@ -170,13 +170,8 @@ own_part(struct cpg_engine *engine, struct cpg_local *local, const struct cpg_me
 
 static void
 part_deliver(struct cpg_engine *engine, const struct cpg_group *group, uint32_t node_id,
-    uint32_t pid, const struct cpg_message *message, struct iovec *iov, size_t iov_count)
+    const struct cpg_message *message, const struct iovec *iov, size_t iov_count)
 {
-	struct cpg_wire_deliver_part part = { .node_id = node_id, .pid = pid,
-	    .flags = message->flags | CPG_WIRE_PART_LATE,
-	    .total_bytes = message->total_bytes };
-
-	iov[0] = ipc_iov(&part, sizeof part);
 	for (struct cpg_local *local = group->locals; local != nullptr; local = local->group_next)
 		if (local->id == message->id && node_id == engine->ops->node_id(engine->host))
 			own_part(engine, local, message);
@@ -196,7 +191,12 @@ cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
 	for (size_t i = 0; i < rest_count; i++)
 		iov[2 + i] = rest[i];
 	if (message->type == CPG_MESSAGE_PART) {
-		part_deliver(engine, group, node_id, pid, message, iov, 2 + rest_count);
+		const struct cpg_wire_deliver_part part = { .node_id = node_id, .pid = pid,
+		    .flags = message->flags | CPG_WIRE_PART_LATE,
+		    .total_bytes = message->total_bytes };
+
+		iov[0] = ipc_iov(&part, sizeof part);
+		part_deliver(engine, group, node_id, message, iov, 2 + rest_count);
 		return;
 	}
 	iov[0] = ipc_iov(&head, sizeof head);
