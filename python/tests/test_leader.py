@@ -24,11 +24,15 @@ from .test_replica import setUpModule  # noqa: F401
 
 LEASE = 2.0
 
-# Another replica.  It prints the time at which its work begins, and ends with its input.
+# Another replica.  It prints an empty line when it votes, and later the time at which its work
+# begins.  It ends with its input.
 OTHER = """
 import sys, time, corosync
 with corosync.Replica(sys.argv[1], apply=len, snapshot=bytes, restore=len,
                       lease=float(sys.argv[2]), replicas=int(sys.argv[3])) as replica:
+    replica.wait_ready()
+    replica.barrier()
+    print(flush=True)
     replica.while_leading(lambda term, stop: print(time.monotonic(), flush=True))
     sys.stdin.read()
 """
@@ -146,6 +150,10 @@ class Scenes:
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE))
             self.addCleanup(other.kill)
             leads.append(other.stdout)
+        # Without their votes, the majority would end with the first replica.
+        for lead in leads:
+            await self.until(lambda: select.select([lead], [], [], 0)[0])
+            self.assertEqual(lead.readline(), b"\n")
         await self.until(lambda: self.replica.status.replicas == 1 + others)
         await self.call("barrier")
         if len(self.events) > 1 or not self.replica.leading:
