@@ -38,7 +38,7 @@ forks_watch(void)
 	(void) pthread_atfork(names_enter, names_leave, child_begin);
 }
 
-/* One that closes or has stopped leaves its group without further help. */
+/* A replica that closes or has stopped frees its name, because it leaves its group by itself. */
 static bool
 name_is_taken(const struct replica *replica)
 {
