@@ -4,12 +4,15 @@
  * test_store [SEEDS]: fuzzes the directory of a single replica that counts its commands.  Power
  * failures and one wrong bit must lose nothing, other damage must be noticed, and wrong records
  * with right checksums must not hurt the reader.  A disk that is too full for a compaction stops
- * nothing.  A state that a backup replaces, and each damaged file, stays.
+ * nothing.  A state that a backup replaces, and each damaged file, stays.  A real directory is
+ * sound for a reader while its replica writes.
  */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
+#include "lib/replica/disk/directory.h"
 #include "lib/replica/disk/store.h"
 #include "test/replica/simdisk.h"
 
@@ -107,19 +110,12 @@ backup_restore(void)
 }
 
 static void
-replica_run(void)
+steps_run(uint64_t step_count)
 {
 	static uint8_t message[WIRE_BYTES_MAX];
 	size_t len;
 
-	store.compact_bytes = 1000;
-	store.piece_bytes = 64 + ballast_bytes / 8;
-	core_connected(&core, 1, 1, true);
-	core_cluster(&core, true);
-	core_members(&core, 1, now_ns);
-	if (restores)
-		backup_restore();
-	for (int step = 0; step < 80 && store.error == 0; step++) {
+	for (uint64_t step = 0; step < step_count && store.error == 0; step++) {
 		const bool writes = store_take(&store, &core, now_ns += 10 * MS_NS);
 
 		(void) core_submit(&core, message, simdisk_below(&disk, 60), NEVER, nullptr);
@@ -132,6 +128,19 @@ replica_run(void)
 			store_done(&store, &core, now_ns);
 		}
 	}
+}
+
+static void
+replica_run(void)
+{
+	store.compact_bytes = 1000;
+	store.piece_bytes = 64 + ballast_bytes / 8;
+	core_connected(&core, 1, 1, true);
+	core_cluster(&core, true);
+	core_members(&core, 1, now_ns);
+	if (restores)
+		backup_restore();
+	steps_run(80);
 }
 
 /* Writes the journal again with a few wrong words, and with records that are cut or missing. */
@@ -305,6 +314,70 @@ damages_try(void)
 	simdisk_free(&disk);
 }
 
+static struct files reader_files;
+
+static int
+interleaved_size(void *context, const char *name, uint64_t *size)
+{
+	steps_run(simdisk_below(&disk, 6));
+	return reader_files.size(context, name, size);
+}
+
+static int
+interleaved_read(void *context, const char *name, uint64_t offset, void *data, size_t len)
+{
+	steps_run(simdisk_below(&disk, 6));
+	return reader_files.read(context, name, offset, data, len);
+}
+
+static void
+live_read(const char *path)
+{
+	static struct store read_store;
+	static struct core read_core;
+	const uint64_t commit = store.commit;
+	char name[REPLICA_NAME_MAX + 1];
+	struct directory reader;
+	bool damaged;
+
+	require(directory_peek(&reader, path) == 0, "The directory cannot be read.");
+	reader_files = reader.files;
+	reader.files.size = interleaved_size;
+	reader.files.read = interleaved_read;
+	core_init(&read_core, &core.settings);
+	require(store_salvage(&read_store, &reader.files, STORE_FILE, name, &read_core,
+	    &damaged) == 0 && !damaged, "The directory of a running replica counts as damaged.");
+	require(read_core.log.end >= commit, "A reader misses committed commands.");
+	core_free(&read_core);
+	directory_close(&reader);
+}
+
+/* The replica appends and compacts between the system calls of the reader. */
+static void
+live_try(void)
+{
+	static const char *const names[] = { STORE_FILE, STORE_NEXT_FILE, STORE_USED_FILE,
+	    DIRECTORY_LOCK_FILE };
+	char path[] = "/dev/shm/test_store.XXXXXX";
+	struct directory writer;
+
+	simdisk_init(&disk, seed);
+	acknowledged = count = 0;
+	core_prepare();
+	require(mkdtemp(path) != nullptr && directory_open(&writer, path) == 0
+	    && store_open(&store, &writer.files, "test", 1, &core), "There is no directory.");
+	replica_run();
+	for (int i = 0; i < 200; i++)
+		live_read(path);
+	require(store.error == 0 && core.log.base > 1000, "A reader stops the replica.");
+	replica_end();
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+		(void) unlinkat(writer.fd, names[i], 0);
+	directory_close(&writer);
+	require(rmdir(path) == 0, "The directory has an unknown file.");
+	simdisk_free(&disk);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -339,6 +412,7 @@ main(int argc, char **argv)
 		simdisk_free(&disk);
 	}
 	damages_try();
+	live_try();
 	require(full_count >= seeds / 8, "A full disk is not reported.");
 	printf("ok 1 - %lu seeds\n1..1\n", (unsigned long) seeds);
 	return 0;

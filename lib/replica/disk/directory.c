@@ -146,13 +146,16 @@ file_read(void *context, const char *name, uint64_t offset, void *data, size_t l
 	return fd < 0 ? fd : 0;
 }
 
+/* Another process may have given the name to a new file, while the reads go to the open one. */
 static int
 file_size(void *context, const char *name, uint64_t *size)
 {
-	const struct directory *directory = context;
+	struct directory *directory = context;
+	const struct open_file *file = file_find(directory, name);
 	struct stat status;
 
-	if (fstatat(directory->fd, name, &status, 0) != 0)
+	if ((file != nullptr ? fstat(file->fd, &status)
+	    : fstatat(directory->fd, name, &status, 0)) != 0)
 		return -errno;
 	*size = (uint64_t) status.st_size;
 	return 0;

@@ -153,6 +153,7 @@ store_load(struct store *store, struct core *core)
 	return 0;
 }
 
+/* The replica may be running, so the size is read again after the marks, which it must cover. */
 int
 store_salvage(struct store *store, const struct files *files, const char *file, char *name,
     struct core *core, bool *ret_damaged)
@@ -163,7 +164,8 @@ store_salvage(struct store *store, const struct files *files, const char *file, 
 
 	*store = (struct store) { .journal = { .files = files, .file = file } };
 	if ((error = files->size(files->context, file, &store->journal.size)) == 0
-	    && (error = journal_rewind(&store->journal, name)) == 0) {
+	    && (error = journal_rewind(&store->journal, name)) == 0
+	    && (error = files->size(files->context, file, &store->journal.size)) == 0) {
 		has_marks = store->journal.synced != 0;
 		error = core_load(store, &loading, core);
 	}
