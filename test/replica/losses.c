@@ -28,6 +28,7 @@ static struct census {
 	uint64_t at_ns;
 	uint32_t count;
 	bool is_marked;			/* a daemon has noted that there was a state */
+	bool has_own_cluster;		/* a directory is set back to a smaller cluster */
 	struct holding {
 		struct object state;
 		uint64_t origin;
@@ -54,6 +55,19 @@ static struct set served;
 
 /* --- causes -------------------------------------------------------------------------------- */
 
+static bool
+is_majority(uint32_t count)
+{
+	return 2 * count > run.count;
+}
+
+static bool
+is_own_cluster(const struct process *p)
+{
+	return set_has(&imported, p->core.origin)
+	    && !is_majority(p->core.electorate.set[NEW].size);
+}
+
 void
 losses_start(const struct process *p)
 {
@@ -65,12 +79,16 @@ losses_start(const struct process *p)
 		set_add(&imported, p->core.origin);
 	episode.replaced &= ~(1u << p->node);
 	*census = (struct census) { .at_ns = run.now_ns };
-	EACH(q)
+	EACH(q) {
+		const bool was_set_back = (episode.set_back >> q->node & 1) != 0;
+
 		census->is_marked |= run.node_is_marked[q->node];
-	EACH(q)
-		if (q->alive)
-			census->holding[census->count++] = (struct holding) { log_state(q),
-			    q->core.origin, (episode.set_back >> q->node & 1) != 0 };
+		if (!q->alive)
+			continue;
+		census->holding[census->count++] = (struct holding) { log_state(q), q->core.origin,
+		    was_set_back };
+		census->has_own_cluster |= was_set_back && is_own_cluster(q);
+	}
 }
 
 /* The daemon of a new machine knows no history. */
@@ -165,12 +183,6 @@ losses_observe(const struct process *p)
 /* --- exemptions ---------------------------------------------------------------------------- */
 
 static bool
-is_majority(uint32_t count)
-{
-	return 2 * count > run.count;
-}
-
-static bool
 is_older(uint64_t origin, uint64_t than)
 {
 	for (size_t i = 0; i < served.count && served.origin[i] != than; i++)
@@ -208,13 +220,15 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 			continue;
 		empty_count += holding->origin == 0;
 		foreign_count += holding->origin != lost->origin;
-		lacking_count += holding->origin == heir->origin || holding->was_set_back;
+		lacking_count += holding->origin == heir->origin || holding->was_set_back
+		    || (holding->origin == 0 && census->has_own_cluster);
 		has_forgotten |= holding->was_set_back;
 	}
 	if (undoes_order(lost, heir))
 		return false;
 	/* A directory that is set back still votes.  Together with those that have never got the
-	 * request, such directories are a majority, and that can go on without the others. */
+	 * request, such directories are a majority, and that can go on without the others.
+	 * One that is a cluster of its own also gives a vote to the empty replicas. */
 	if (has_forgotten && is_majority(lacking_count))
 		return EXCUSED("a majority has forgotten the request, or has never got it");
 	if (heir->origin == lost->origin)
@@ -365,10 +379,6 @@ ledger_add(const struct core *core, const struct fact *fact)
 void
 losses_outcome(const struct process *p, const struct fact *fact)
 {
-	const struct voters *voters = &p->core.electorate.set[NEW];
-	const bool is_own_cluster = set_has(&imported, p->core.origin)
-	    && !is_majority(voters->size);
-
 	if (fact->kind == FACT_UNKNOWN)
 		return;
 	if (fact->kind == FACT_NOT_APPLIED) {
@@ -376,10 +386,10 @@ losses_outcome(const struct process *p, const struct fact *fact)
 		refusals[refusal_count++] = *fact;
 		return;
 	}
+	if (is_own_cluster(p) && EXCUSED("a newcomer is a cluster of its own"))
+		return;
 	/* The replica has caught up, so its mistake is over. */
 	episode.set_back &= ~(1u << p->node);
-	if (is_own_cluster && EXCUSED("a newcomer is a cluster of its own"))
-		return;
 	ledger_add(&p->core, fact);
 	last_served[p->node] = p->core.origin;
 }
