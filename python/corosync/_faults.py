@@ -92,6 +92,10 @@ class Faults:
         """Record the outcome of a callback.  None means that it works again."""
         self._set(name, "" if failure is None else _describe(failure))
 
+    def note_hang(self, name: str) -> None:
+        """Record that a callback has not ended in time."""
+        self._set(name, "a lease after its stop", "is still running")
+
     def note_changed(self, situation: tuple[object, ...], lead_has_changed: bool,
                      failure: BaseException | None) -> None:
         """Record the outcome of changed().  `situation` begins with whether the replica leads.
@@ -137,11 +141,11 @@ class Faults:
         return reason + "".join(f" The callback {clause}." for clause in [*self._clauses.values()]
                                 if clause[:_UNCUT_LENGTH] not in reason)
 
-    def _set(self, name: str, description: str) -> None:
+    def _set(self, name: str, description: str, verb: str = "has raised") -> None:
         if name in self._fatal:
             return
         if description:
-            self._clauses[name] = f"{name} has raised {description}"
+            self._clauses[name] = f"{name} {verb} {description}"
         elif self._clauses.pop(name, None) is None:
             return
         shown = None

@@ -24,6 +24,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from . import _gevent
+from ._executors import ExecutorCalls
 from ._faults import callback_check, deferred_refuse, exception_log
 from ._loops import Standstill
 from ._machine import CALLBACK_TIME, Machine
@@ -90,7 +91,7 @@ class LeaderWork(abc.ABC):
 
     @abc.abstractmethod
     def _start(self, term: int) -> None:
-        """Start the work, and have `_end()` called afterwards."""
+        """Start the work, and have `_outcome_note()` and `_release()` called afterwards."""
 
     @abc.abstractmethod
     def _stop(self) -> None:
@@ -136,6 +137,7 @@ class LeaderWork(abc.ABC):
 
     def _term_use(self, term: int, left: float) -> None:
         if self._term is not None:      # Earlier work hangs, so another replica must do it.
+            self._machine.faults.note_hang("work")
             self._retry_time = time.monotonic() + self._lease
             self._resign_now()
         elif left > self._lease * _START_PART:
@@ -148,8 +150,8 @@ class LeaderWork(abc.ABC):
         with contextlib.suppress(BadHandleError):
             self._machine.resign()
 
-    def _end(self, failure: BaseException | None) -> None:
-        """The work has ended, also its cleanup."""
+    def _outcome_note(self, failure: BaseException | None) -> None:
+        """The function `work` has returned or raised."""
         was_stopped = self._stop_time is not None
         is_refusal = isinstance(failure, (NotAppliedError, OutcomeUnknownError,
                                           ReplicaStoppedError))
@@ -159,6 +161,10 @@ class LeaderWork(abc.ABC):
             exception_log("%s: the work of the leader has failed", self._machine.what, failure)
             self._machine.faults.note("work", failure)
             self._yield()
+        self._wake()
+
+    def _release(self) -> None:
+        """Nothing of the work runs any longer."""
         self._term = None
         self._wake()
 
@@ -233,8 +239,20 @@ class ThreadWork(LeaderWork):
 
     def _end(self, failure: BaseException | None) -> None:
         ended, self._thread = self._ended, None
-        super()._end(failure)
+        self._outcome_note(failure)
+        self._release()
         ended.set()
+
+
+class _WorkTask(asyncio.Task[None]):
+    """`asyncio.run()` cancels all tasks at its end, which must not interrupt a cleanup."""
+
+    is_stopping = False
+
+    def cancel(self, msg: object = None) -> bool:
+        if self.is_stopping and not self.get_loop().is_running():
+            return not self.done()
+        return super().cancel(msg)
 
 
 class TaskWork(LeaderWork):
@@ -248,7 +266,7 @@ class TaskWork(LeaderWork):
         _signature_check(work, "term")
         self._work = work
         self._loop = asyncio.get_running_loop()
-        self._task: asyncio.Task[None] | None = None
+        self._task: _WorkTask | None = None
         self._sentinel: asyncio.Task[object] | None = None
         self._timer: asyncio.TimerHandle | None = None
         super().__init__(machine, leave)
@@ -292,10 +310,13 @@ class TaskWork(LeaderWork):
 
     def _start(self, term: int) -> None:
         async def run() -> None:
+            calls.follow()
             await self._work(term)
 
-        self._task = self._loop.create_task(run(), name=f"work of {self._machine.what}")
+        calls = ExecutorCalls()
+        self._task = _WorkTask(run(), name=f"work of {self._machine.what}")
         self._task.add_done_callback(self._task_end)
+        self._task.add_done_callback(lambda _: calls.close(self._release))
         self._sentinel = self._loop.create_task(asyncio.wait([self._task]))
 
     def _stop(self) -> None:
@@ -304,6 +325,7 @@ class TaskWork(LeaderWork):
         # itself cannot tell, because timeouts and task groups in the work cancel it too.
         if self._sentinel.cancelling() == 0:
             self._task.cancel()
+        self._task.is_stopping = True
         self._loop.call_later(self._lease, self._stop_again, self._task)
 
     def _stop_again(self, task: asyncio.Task[None]) -> None:
@@ -312,12 +334,19 @@ class TaskWork(LeaderWork):
             self._loop.call_later(self._lease, self._stop_again, task)
 
     def _task_end(self, task: asyncio.Task[None]) -> None:
-        failure = None if task.cancelled() else task.exception()
+        assert self._sentinel is not None
+        try:
+            failure = task.exception()
+        except asyncio.CancelledError as cancellation:
+            failure = cancellation
+        is_cancelled = isinstance(failure, asyncio.CancelledError)
         exits = isinstance(failure, (KeyboardInterrupt, SystemExit))    # The loop has raised it.
-        if exits or (task.cancelled() and self._stop_time is None):
-            self._stop_time = time.monotonic()
+        if is_cancelled and self._stop_time is not None:
+            failure = None
+        elif exits or (is_cancelled and self._sentinel.cancelling() > 0):
+            failure, self._stop_time = None, time.monotonic()
             self._yield()
-        self._end(None if exits else failure)
+        self._outcome_note(failure)
 
 
 def _signature_check(work: Callable[..., object], *parameters: str) -> None:

@@ -15,6 +15,7 @@ import sys
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import corosync
 from corosync import Replica, aio
@@ -35,6 +36,26 @@ with corosync.Replica(sys.argv[1], apply=len, snapshot=bytes, restore=len,
     print(flush=True)
     replica.while_leading(lambda term, stop: print(time.monotonic(), flush=True))
     sys.stdin.read()
+"""
+
+# The event loop ends, as after sys.exit() in a signal handler, while the work has been stopped.
+EXITS = """
+import asyncio, sys
+from corosync import aio
+async def main():
+    async def work(term):
+        try:
+            replica.resign()
+            await asyncio.Event().wait()
+        finally:
+            asyncio.get_running_loop().call_soon(sys.exit, 3)
+            await asyncio.sleep(0.2)
+            print("ends")
+    async with aio.Replica(sys.argv[1], apply=len, snapshot=bytes, restore=len, lease=60,
+                           replicas=1) as replica:
+        replica.while_leading(work)
+        await replica.wait_closed()
+asyncio.run(main())
 """
 
 
@@ -179,6 +200,7 @@ class Scenes:
         await self.hanging_start(0)
         self.replica.resign()
         await self.until(lambda: self.replica.status.term > self.terms[0])
+        await self.until(lambda: "work is still running" in self.replica.status.reason)
         await asyncio.sleep(LEASE / 4)
         self.assertEqual(len(self.terms), 1)
         self.released.set()
@@ -237,3 +259,47 @@ class AsyncioTest(Scenes, unittest.IsolatedAsyncioTestCase):
         await self.until(lambda: "survives" in self.events)
         self.assertEqual(await self.call("close"), corosync.ReplicaClosed.ENDED)
         self.assertEqual(self.events[-1], "ends")
+
+    async def test_a_new_term_waits_for_the_calls_in_executors(self):
+        def job():
+            self.events.append("job begins")
+            time.sleep(0.3)
+            self.events.append("job ends")
+
+        loop, pool = asyncio.get_running_loop(), self.enterContext(ThreadPoolExecutor(1))
+        ways = [lambda: asyncio.to_thread(job), lambda: loop.run_in_executor(pool, job),
+                lambda: asyncio.create_task(asyncio.to_thread(job)),
+                lambda: asyncio.gather(*(loop.run_in_executor(pool, job) for _ in range(9)))]
+        self.during = lambda: ways[(len(self.terms) - 1) % len(ways)]()
+        self.cleanup = lambda: asyncio.sleep(0)
+        foreign = threading.Event()
+        self.addCleanup(foreign.set)
+        await self.start(lease=60)
+        for count in range(1, len(ways) + 1):
+            await self.until(lambda: len(self.terms) == count and "job" in self.events[-1])
+            loop.run_in_executor(None, foreign.wait)
+            if count < len(ways):
+                self.replica.resign()
+        await self.call("close")
+        running = 0
+        for event in self.events:
+            running += (event == "job begins") - (event == "job ends")
+            self.assertFalse(event == "begins" and running, self.events)
+        self.assertEqual(running, 0, self.events)
+        self.assertLess(self.events.count("job begins"), 9, "Queued calls are cancelled.")
+
+    async def test_a_stray_cancellation_is_a_failure(self):
+        async def during():
+            helper = asyncio.create_task(asyncio.sleep(PATIENCE))
+            helper.cancel()
+            await helper
+
+        self.during = during
+        with self.assertLogs("corosync", "ERROR"):
+            await self.start()
+            await self.until(lambda: "work has raised CancelledError" in self.replica.status.reason)
+
+    def test_an_exit_does_not_interrupt_the_cleanup(self):
+        result = subprocess.run([sys.executable, "-c", EXITS, self.id()], capture_output=True,
+                                text=True, timeout=PATIENCE)
+        self.assertEqual((result.stdout, result.returncode), ("ends\n", 3), result.stderr)
