@@ -18,6 +18,7 @@ import pickle
 import shutil
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Iterable, Iterator
 from types import ModuleType
 from typing import Any, NamedTuple
@@ -36,7 +37,8 @@ main(path)
 os._exit(0)     # The program may have left threads.
 """
 _HASH_SEEDS = range(2, 7)       # The first one is that of all other runs.
-_CLOCK_SHIFT = ((400 * 24 + 13) * 60 + 31) * 60 + 31     # It changes each field of a date.
+# It changes each field of a date, and passes the deadlines that tests put into commands.
+_CLOCK_SHIFT = (((200 * 365 + 80) * 24 + 13) * 60 + 31) * 60 + 31
 _EXCERPT_LENGTH = 120
 
 _RANDOM = ("apply() uses something that differs between processes.  Put random numbers, ids and "
@@ -205,7 +207,8 @@ class _Check:
         start = Start(0, self._first.snapshots[0])
         base = self._run(starts=(start,))
         variants: list[tuple[str, dict[str, Any]]] = [
-            (_RANDOM, {}), (_CLOCK, {"clock_shift": _CLOCK_SHIFT}),
+            (_RANDOM, {}), (_CLOCK, {"clock": int(time.time()) + _CLOCK_SHIFT}),
+            (_CLOCK, {"clock": 0}),
             *((_HASH, {"hash_seed": seed}) for seed in _HASH_SEEDS[1:])]
         earliest = len(self._order.commands) + 1
         for cause, changes in variants:
@@ -297,9 +300,9 @@ def check_replay(program: ModuleType | Callable[..., object], commands: Iterable
     if it needs an argument.
 
     Fresh processes apply the commands, with other clocks and hash seeds.  Others restore one of
-    `restores` snapshots, and apply the rest.  After each command, the result, the digest and the
-    variables that commands change must be equal.  `ignore` names variables that may differ.  Each
-    process may take `timeout` seconds.
+    `restores` snapshots, at least two, and apply the rest.  After each command, the result, the
+    digest and the variables that commands change must be equal.  `ignore` names variables that may
+    differ.  Each process may take `timeout` seconds.
     """
     if isinstance(commands, (str, bytes)) or isinstance(ignore, str):
         raise TypeError("commands and ignore must be lists")

@@ -4,9 +4,6 @@
 
 from __future__ import annotations
 
-import ctypes
-import datetime
-import gc
 import hashlib
 import importlib
 import importlib.util
@@ -17,7 +14,6 @@ import random
 import sys
 import tempfile
 import threading
-import time
 import traceback
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -28,6 +24,7 @@ from typing import Any, NamedTuple
 
 from ._faults import async_refuse, deferred_refuse
 from ._snapshots import _file_write, _result_bytes
+from ._testing_clock import clock_set
 from ._testing_state import Describer, is_library, variables_of
 
 _BLOCKED_TIME = 0.5     # after which a pinned view is released, in case `apply` waits for it
@@ -60,7 +57,7 @@ class Order(NamedTuple):
     watches: bool = False       # The variables are also read directly after each command.
     pins: bool = False      # Each pinned view is also read after the next command.
     traced: int | None = None       # the number of the command whose calls are recorded
-    clock_shift: int = 0
+    clock: int | None = None        # the time at which the process seems to start
 
 
 class Step(NamedTuple):
@@ -120,31 +117,6 @@ def _program_make(order: Order) -> Any:
     except TypeError:
         return program(order.directory)
     return program()
-
-
-def _clock_shift(seconds: int) -> None:
-    """Without this, processes that run within one second would agree on the date and time."""
-    now, now_ns, localtime, gmtime, strftime, ctime = (
-        time.time, time.time_ns, time.localtime, time.gmtime, time.strftime, time.ctime)
-
-    def by_default_now(function: Callable[[float], object]) -> Callable[..., object]:
-        return lambda moment=None: function(time.time() if moment is None else moment)
-
-    vars(time).update(
-        time=lambda: now() + seconds, time_ns=lambda: now_ns() + seconds * 10**9,
-        localtime=by_default_now(localtime), gmtime=by_default_now(gmtime),
-        ctime=by_default_now(ctime),
-        strftime=lambda form, moment=None: strftime(form, moment or time.localtime()))
-    # A subclass would change the program's pickles and isinstance(), so the types are changed.
-    methods: dict[type, dict[str, Callable[..., object]]] = {
-        datetime.date: {"today": lambda kind: kind.fromtimestamp(time.time())},
-        datetime.datetime: {
-            "now": lambda kind, tz=None: kind.fromtimestamp(time.time(), tz),
-            "utcnow": lambda kind: kind.now(datetime.UTC).replace(tzinfo=None)}}
-    for kind, functions in methods.items():
-        gc.get_referents(vars(kind))[0].update(
-            (name, classmethod(function)) for name, function in functions.items())
-        ctypes.pythonapi.PyType_Modified(ctypes.py_object(kind))
 
 
 def _source_name(function: Any) -> str | None:
@@ -289,8 +261,8 @@ def main(path: Path) -> None:
     """Replace the order in the file by the report."""
     order: Order = pickle.loads(path.read_bytes())
     report = Report()
-    if order.clock_shift != 0:
-        _clock_shift(order.clock_shift)
+    if order.clock is not None:
+        clock_set(order.clock)
     try:
         runner = _Runner(order, report, ThreadPoolExecutor(2))
         for start in order.starts:

@@ -11,6 +11,7 @@
 `check_replay()` needs no cluster, and checks that replay and restore give the same state.
 
 This module is also a plugin for pytest, which shows the logs of open clusters after a failure.
+With PYTEST_DONT_REWRITE here, pytest does not warn if a test has imported it before.
 """
 
 from __future__ import annotations
@@ -255,7 +256,7 @@ class Cluster:
 
     def __getitem__(self, nodeid: int) -> Node:
         if nodeid not in self._nodes:
-            raise KeyError(f"the nodes are 1 to {len(self)}, not {nodeid!r}")
+            raise KeyError(f"a node id is a number from 1 to {len(self)}, not {nodeid!r}")
         return self._nodes[nodeid]
 
     def __iter__(self) -> Iterator[Node]:

@@ -21,6 +21,7 @@ import time
 import unittest
 import uuid
 from collections.abc import Callable
+from contextlib import closing
 from functools import partial
 from pathlib import Path
 from typing import IO, Any
@@ -37,10 +38,19 @@ SOURCES: dict[str, tuple[Callable[[], object], str]] = {
     "year": (lambda: time.strftime("%Y"), r"time\.strftime\(\)"),
     "date": (lambda: str(datetime.date.today()), r"date\.today\(\)"),
     "month": (lambda: datetime.datetime.now(datetime.UTC).month, r"datetime\.now\(\)"),
+    "past": (lambda: time.time() > 100, r"time\.time\(\)"),
+    "future": (lambda: datetime.date.today().year < 2100, r"date\.today\(\)"),
+    "sql date": (lambda: sql_value("CURRENT_DATE"), "reads the clock"),
+    "sql past": (lambda: sql_value("julianday() > julianday('2001-01-01')"), "reads the clock"),
     "hash": (lambda: hash("key") % 7, r"calls hash\(\)"),
     "set": (lambda: list({"pear", "plum"}), "the order of a set"),
 }
 WORDS = [b"pear", b"plum", b"pear", b"quince", b"fig"]
+
+
+def sql_value(expression: str) -> object:
+    with closing(sqlite3.connect(":memory:")) as database:
+        return database.execute(f"SELECT {expression}").fetchone()[0]
 
 
 class Words:

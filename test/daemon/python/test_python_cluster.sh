@@ -64,7 +64,7 @@ listing testing-a-program.md 3 > "$dir/tests/test_minority.py"
 ok "the guide's tests pass with unittest" passes unittest test_stock test_dictionary
 ok "and print no log" is_quiet
 if "$python" -c 'import pytest' 2> /dev/null; then
-	ok "the guide's fixture works with pytest" passes pytest test_minority.py
+	ok "the guide's fixture works with pytest" passes pytest -W error test_minority.py
 else
 	skip "the tests with pytest" "pytest is not installed."
 fi
