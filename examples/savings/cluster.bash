@@ -288,7 +288,7 @@ shell_text()
 {
 	cat << 'END'
 
-Three nodes are up, and the bank on each.  You are at node 1; "on N COMMAND" is at node N.  Try:
+Three nodes are up, and the bank on each.  You are at node 1; "on N PROGRAM" runs at node N.  Try:
 
     corosync-cfgtool -s                     this node and its ring
     corosync-quorumtool                     its votes, and whether it has quorum

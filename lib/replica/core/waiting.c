@@ -144,7 +144,8 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return " A directory is damaged. If the others are lost, use "
 		    "corosync-replicatool restart.";
 	if (volumes_are_awaited(core))
-		return " Mount their volumes. If these are lost, use corosync-replicatool restart.";
+		return " Check the paths and volumes. If these are lost, use "
+		    "corosync-replicatool restart.";
 	if (missing->has_other_directory)
 		return " Start them with their last directories, or else use "
 		    "corosync-replicatool restart.";
