@@ -19,10 +19,12 @@
 #define COPY "copy.db"
 #define DIGEST_BYTES 16
 
-/* In WAL mode, a reader keeps its state and does not block the writer. */
+/* In WAL mode, a reader keeps its state and does not block the writer.  The log grows
+ * meanwhile, and shrinks to its limit afterwards. */
 static const char schema[] =
     "PRAGMA synchronous = OFF;"
     "PRAGMA journal_mode = WAL;"
+    "PRAGMA journal_size_limit = 8000000;"
     "CREATE TABLE IF NOT EXISTS accounts (name TEXT PRIMARY KEY, balance INTEGER) STRICT;"
     "CREATE TABLE IF NOT EXISTS deposits ("
     "  id TEXT PRIMARY KEY, account TEXT, amount INTEGER, retries INTEGER, memo TEXT) STRICT;"
@@ -91,13 +93,14 @@ database_replace(const void *snapshot, size_t len)
 	return 0;
 }
 
-/* Runs a statement whose result is one number.  The reset commits it. */
+/* Runs a statement whose result is one number.  Without the last step, SQLite would commit it but
+ * make no checkpoint, and the log would grow for ever. */
 static int64_t
 number_get(sqlite3_stmt *statement)
 {
 	int64_t number = -1;
 
-	if (sqlite3_step(statement) == SQLITE_ROW)
+	while (sqlite3_step(statement) == SQLITE_ROW)
 		number = sqlite3_column_int64(statement, 0);
 	return sqlite3_reset(statement) == SQLITE_OK ? number : failure(db);
 }
