@@ -8,12 +8,14 @@ The C library cannot pass exceptions on, so its callbacks catch all of them.
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import functools
 import hashlib
 import os
 import re
 import signal
+import sys
 import warnings
 from collections.abc import Callable
 from typing import TYPE_CHECKING, BinaryIO
@@ -26,11 +28,27 @@ from .errors import CS_OK
 if TYPE_CHECKING:
     from ._machine import Machine
 
-_views: dict[int, Callable[[int], int]] = {}    # that are pinned, until the library reads them
+_SWITCH_INTERVAL = 0.0002
+
+_views: dict[int, Callable[[int], int]] = {}    # that are pinned, until they have been read
+_program_intervals: list[float] = []
 
 
 def _view_read(view: int, destination: int) -> int:
-    return _views.pop(view)(destination)
+    """While a view computes, each system call in apply() waits for Python's switch interval.
+
+    So the interval is short until the last view has been read.
+    """
+    if (interval := sys.getswitchinterval()) > 2 * _SWITCH_INTERVAL:
+        _program_intervals.append(interval)
+        sys.setswitchinterval(_SWITCH_INTERVAL)
+    try:
+        return _views[view](destination)
+    finally:
+        del _views[view]
+        with contextlib.suppress(IndexError):
+            while not _views:
+                sys.setswitchinterval(_program_intervals.pop())
 
 
 _WRITE, _COMPUTE = _native.ReplicaSnapshot(_view_read), _native.ReplicaDigest(_view_read)

@@ -104,6 +104,17 @@ class PinnedTest(unittest.TestCase):
     def test_joins_during_deposits_with_asyncio(self):
         self.joins_check(lambda: asyncio.run(self.asyncio_deposit()))
 
+    def test_the_switch_interval_is_short_only_while_a_view_is_read(self):
+        def write(_file):
+            intervals.append(sys.getswitchinterval())
+
+        usual, intervals = sys.getswitchinterval(), []
+        with Replica(self.id(), apply=len, snapshot=lambda: write, restore=len,
+                     replicas=1, directory=self.directory + "/replica") as replica:
+            replica.wait_ready(PATIENCE)
+        self.assertLess(max(intervals), usual / 10)
+        self.assertAlmostEqual(sys.getswitchinterval(), usual, 5)
+
     def test_wrong_uses_stop_the_first_start(self):
         rows = [(lambda file: b"state", False, "must write the state, and not return it"),
                 (lambda file: file.write(b"state"), True, "with fork=True")]
