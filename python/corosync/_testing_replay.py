@@ -37,8 +37,9 @@ main(path)
 os._exit(0)     # The program may have left threads.
 """
 _HASH_SEEDS = range(2, 7)       # The first one is that of all other runs.
-# It changes each field of a date, and passes the deadlines that tests put into commands.
-_CLOCK_SHIFT = (((200 * 365 + 80) * 24 + 13) * 60 + 31) * 60 + 31
+_YEAR = 365 * 24 * 3600
+_CLOCK_SHIFT = ((100 * 24 + 13) * 60 + 31) * 60 + 31     # It changes each field of a date.
+_FUTURE = 133 * _YEAR       # after the deadlines in tests, and before 32 bits overflow
 _EXCERPT_LENGTH = 120
 
 _RANDOM = ("apply() uses something that differs between processes.  Put random numbers, ids and "
@@ -207,14 +208,16 @@ class _Check:
         start = Start(0, self._first.snapshots[0])
         base = self._run(starts=(start,))
         variants: list[tuple[str, dict[str, Any]]] = [
-            (_RANDOM, {}), (_CLOCK, {"clock": int(time.time()) + _CLOCK_SHIFT}),
-            (_CLOCK, {"clock": 0}),
+            (_RANDOM, {}), (_CLOCK, {"clock": 0}),
+            (_CLOCK, {"clock": _FUTURE + (int(time.time()) + _CLOCK_SHIFT) % _YEAR}),
             *((_HASH, {"hash_seed": seed}) for seed in _HASH_SEEDS[1:])]
         earliest = len(self._order.commands) + 1
         for cause, changes in variants:
             if earliest == 0:
                 return
             other = self._run(starts=(start,), **changes)
+            if "clock" in changes and other.activity == "snapshot()":
+                other.failure = None    # A format such as ZIP cannot store every date.
             found = self._compare(base.runs[0], other.runs[0], "between two processes")
             if found is None and other.failure is not None and base.failure is None:
                 failure = self._failure(other, start)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import datetime
 import gzip
+import io
 import itertools
 import json
 import logging
@@ -20,6 +21,7 @@ import threading
 import time
 import unittest
 import uuid
+import zipfile
 from collections.abc import Callable
 from contextlib import closing
 from functools import partial
@@ -105,6 +107,18 @@ class Unusual:
 
     def restore(self, data: bytes) -> None:
         self.state = pickle.loads(gzip.decompress(data))
+
+
+class Zipped(Words):
+    """It is correct, although its snapshot has the date, which must be after 1980."""
+
+    def snapshot(self) -> bytes:
+        with zipfile.ZipFile(data := io.BytesIO(), "w") as archive:
+            archive.writestr("words", super().snapshot())
+        return data.getvalue()
+
+    def restore(self, data: bytes) -> None:
+        super().restore(zipfile.ZipFile(io.BytesIO(data)).read("words"))
 
 
 class Leaps(Words):
@@ -245,7 +259,7 @@ class ReplayTest(unittest.TestCase):
 
     def test_correct_programs_pass(self) -> None:
         programs: list[Any] = [Unusual, Pickled, partial(InFile, ""), partial(Pinned, ""),
-                               partial(Table, True)]
+                               partial(Table, True), Zipped]
         for program in programs:
             with self.subTest(program):
                 check_replay(program, WORDS, restores=3)
