@@ -228,7 +228,7 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 		return false;
 	/* A directory that is set back still votes.  Together with those that have never got the
 	 * request, such directories are a majority, and that can go on without the others.
-	 * One that is a cluster of its own also gives a vote to the empty replicas. */
+	 * The directory of a smaller cluster can admit the empty replicas, so they vote too. */
 	if (has_forgotten && is_majority(lacking_count))
 		return EXCUSED("a majority has forgotten the request, or has never got it");
 	if (heir->origin == lost->origin)
