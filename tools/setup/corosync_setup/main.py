@@ -62,13 +62,21 @@ class Output(io.FileIO):
             return len(data)
 
 
+class Escaping(io.TextIOWrapper):
+    """Names and errors come from files and other hosts, and must not control the terminal."""
+
+    def write(self, text: str) -> int:
+        super().write("".join(sign if sign.isprintable() or sign in "\n\t" else ascii(sign)[1:-1]
+                              for sign in text))
+        return len(text)
+
+
 def _output_open(number: int, usual: TextIO | None) -> TextIO:
     if usual is None:
         # The descriptor is closed, so a connection to a host would get its number.
         os.dup2(os.open(os.devnull, os.O_RDWR), number)
-    return io.TextIOWrapper(io.BufferedWriter(Output(number, "w", closefd=False)),
-                            usual.encoding if usual else None, "backslashreplace",
-                            line_buffering=True)
+    return Escaping(io.BufferedWriter(Output(number, "w", closefd=False)),
+                    usual.encoding if usual else None, "backslashreplace", line_buffering=True)
 
 
 def _command(places: Places, version: str) -> int:
@@ -92,7 +100,7 @@ def _command(places: Places, version: str) -> int:
     except (Failure, KeyboardInterrupt) as error:
         say(f"corosync-setup: {reason(error)}", error=True)
         if isinstance(error, Overdue):
-            say("To go on when that is resolved, run the same command again.", error=True)
+            say("When that is resolved, run the same command again to continue.", error=True)
         return 1
     finally:
         run.take_back()

@@ -12,9 +12,11 @@ from . import Failure
 from .common import probe
 from .host import Denied, Host, Unreachable
 from .options import Options
+from .run import say
 from .settings import Node
 
 HEAD_START_S = 1
+QUIET_S = 2     # a longer wait for a login is explained
 T = TypeVar("T")
 
 
@@ -96,6 +98,9 @@ def reach_all(options: Options, local: Host, nodes: list[Node]
     """
     futures = [background(_reach, options, local, node, False) for node in nodes]
     is_patient = options.deadline == math.inf
+    wait(futures, min(QUIET_S, max(0, options.deadline - time.monotonic())))
+    if awaited := [node.names[0] for node, each in zip(nodes, futures) if not each.done()]:
+        say(f"Note: Waiting for the ssh login to {', '.join(awaited)}.")
     wait(futures, None if is_patient else max(0, options.deadline - time.monotonic()))
     hosts, errors = {}, {}
     for node, future in zip(nodes, futures):

@@ -25,6 +25,7 @@ from corosync_setup.agent.core import Agent  # noqa: E402
 from corosync_setup.commands import service, sync  # noqa: E402
 from corosync_setup.commands.consequences import consequences  # noqa: E402
 from corosync_setup.common.fencing import Fencing  # noqa: E402
+from corosync_setup.common.waiting import until  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
@@ -96,6 +97,23 @@ class Logins(unittest.TestCase):
             self.assertEqual([*map(refusal.count, (error, remedy, "Welcome"))], [1, 1, 0], refusal)
             self.assertEqual([*map(notes.count, (error, remedy, "Welcome"))], [2, 1, 0], notes)
 
+    def test_slow_logins_are_awaited_together_and_named(self):
+        (self.home / "ssh").write_text(
+            f"#!/bin/sh\necho >> {self.home}/logins\n"
+            f"for i in $(seq 600); do [ -e {self.home}/end ] || sleep 0.1; done\nexit 255\n")
+        (self.home / "ssh").chmod(0o755)
+        (self.home / "logins").write_text("")
+
+        def say(text):
+            until(60, "The logins have not begun", lambda: ["Too few."] * (self.logins() < 2))
+            said.append(text)
+            (self.home / "end").touch()
+
+        said = []
+        with patch.multiple(reach, say=say, QUIET_S=0):
+            reach.reach_all(self.options, Mock(), [node(2), node(3)])
+        self.assertEqual(said, ["Note: Waiting for the ssh login to n2, n3."])
+
     def test_status_names_the_remedy_once(self):
         self.ssh_make(SUDO)
         report = verdict.Verdict({n: node(n) for n in (2, 3)},
@@ -120,7 +138,7 @@ class Consequences(unittest.TestCase):
     def test_each_consequence_has_one_line(self):
         pair, waits = {"quorum.two_node": "1"}, {"quorum.wait_for_all": "1"}
         for size, before, changes, expected in (
-                (3, {}, {"totem.token": "300"}, r"more than [01]\.\d s .*fenced.* 5.5 s"),
+                (3, {}, {"totem.token": "300"}, r"more than [01]\.\d s .*fenced.* 5.5 s.*old time"),
                 (3, {}, {"totem.token": "20000"}, r"excluded only after 31.2 s instead of 5.7 s"),
                 (2, pair, {"quorum.two_node": None}, "Without two_node"),
                 (2, pair, {"quorum.auto_tie_breaker": "1"}, "Without two_node"),
@@ -222,6 +240,33 @@ class ClosedOutput(unittest.TestCase):
     def test_the_parser_keeps_its_exit_status(self):
         self.assertEqual(self.result("", "restart", "--help"), (0, "", ""))
         self.assertEqual(self.result("2>&1", "wrong"), (2, "", ""))
+
+
+class ControlCharacters(unittest.TestCase):
+    PROGRAM = """if True:
+        import sys
+        sys.path.insert(0, sys.argv.pop(1))
+        from corosync_setup import Failure, Places, main, run
+        from corosync_setup.commands import members
+        from corosync_setup.common import delays, waiting
+
+        def key(options, _):
+            name = "n\\x1b[2J\\r\\x00\\x7f\\x9b\\u202e\\udcff\\xe9"
+            run.say(f"Step: {name}")
+            delays.relay(name)
+            waiting.QUIET_S = -1
+            waiting.until(60, "", [[], [name]].pop)
+            raise Failure(name)
+
+        members.key = key
+        sys.exit(main.main(Places("", ""), "1"))"""
+
+    def test_each_output_escapes_them(self):
+        done = subprocess.run([sys.executable, "-IBXutf8", "-c", self.PROGRAM, SOURCE, "key"],
+                              capture_output=True, timeout=600)
+        escaped = r"n\x1b[2J\r\x00\x7f\x9b\u202e\udcff" + "\xe9\n"
+        self.assertEqual([each.decode().count(escaped) for each in (done.stdout, done.stderr)],
+                         [2, 2], done)
 
 
 unittest.main()

@@ -20,10 +20,12 @@ def _of_times(old: Settings, new: Settings) -> Iterator[str]:
     if after.silence_ms < before.silence_ms:
         yield (f"A node that pauses for more than {after.silence_ms / 1000:.1f} s will be "
                f"excluded, and fenced if Pacemaker runs. The limit was "
-               f"{before.silence_ms / 1000:.1f} s.")
+               f"{before.silence_ms / 1000:.1f} s. For that long after this command, a failover "
+               "can still take the old time, so wait before you test it.")
     elif after.silence_ms > before.silence_ms:
-        yield (f"A dead node will be excluded only after {after.excluded_ms / 1000:.1f} s instead "
-               f"of {before.excluded_ms / 1000:.1f} s, and a failover waits for that.")
+        yield (f"A failed node will be excluded only after {after.excluded_ms / 1000:.1f} s "
+               f"instead of {before.excluded_ms / 1000:.1f} s, and a failover waits for "
+               "that.")
 
 
 def _of_quorum(old: Settings, new: Settings) -> Iterator[str]:

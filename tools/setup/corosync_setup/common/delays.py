@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Tells the administrator at once what a command waits for, even if it can still succeed."""
-import os
 import socket
+import sys
 from contextlib import suppress
 from typing import Callable
 
@@ -14,7 +14,7 @@ _shown: set[str] = set()
 def _show(text: str) -> None:
     if text not in _shown:
         _shown.add(text)
-        os.write(2, f"Warning: {text}\n".encode(errors="replace"))
+        sys.stderr.write(f"Warning: {text}\n")
 
 
 # An agent passes the text on to its command, and status has a report of its own.

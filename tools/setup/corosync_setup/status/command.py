@@ -194,8 +194,7 @@ def status(options: Options, run: Run) -> int:
     except (Failure, OSError, KeyboardInterrupt) as error:
         report = {"status": "unknown", "problems": [reason(error)]}
     say(json.dumps(report, indent=2) if options.json else "\n".join(
-        "".join(sign if sign.isprintable() else ascii(sign)[1:-1] for sign in line)
-        for line in screen(report)))
+        line.replace("\n", " ") for line in screen(report)))
     gc.freeze()     # This shortens the end of Python, which counts towards the time.
     return LEVELS.index(report["status"])
 
