@@ -114,6 +114,7 @@ setupservicesdir = $(setupmodulesdir)/services
 dist_setupservices_DATA = \
 	tools/setup/corosync_setup/services/__init__.py \
 	tools/setup/corosync_setup/services/drbd.py \
+	tools/setup/corosync_setup/services/drbd_quorum.py \
 	tools/setup/corosync_setup/services/drbd_volumes.py \
 	tools/setup/corosync_setup/services/node_state.py \
 	tools/setup/corosync_setup/services/pacemaker.py \

@@ -253,11 +253,12 @@ class Steps(unittest.TestCase):
 class Agent(unittest.TestCase):
     def report(self, module, program, result):
         with patch.object(agent, "MODULE", module), patch("shutil.which", lambda name: program), \
-                patch.object(agent, "must", side_effect=[result]):
+                patch.object(agent, "must", side_effect=[result, "shown"]):
             return agent.report()
 
     def test_drbdsetup_runs_only_if_the_module_is_loaded(self):
-        self.assertEqual(self.report("/", "drbdsetup", "text"), {"events": "text"})
+        self.assertEqual(self.report("/", "drbdsetup", "text"), {"events": "text", "config": ""})
+        self.assertEqual(self.report("/", "drbdsetup", "device quorum:yes")["config"], "shown")
         self.assertEqual(self.report("/nonexistent", "drbdsetup", "text"), {})
         self.assertEqual(self.report("/", None, "text"), {})
 

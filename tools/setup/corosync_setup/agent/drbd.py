@@ -13,7 +13,7 @@ MODULE = "/sys/module/drbd"
 
 
 def report() -> dict[str, str]:
-    """Returns the output of `drbdsetup events2` or its error, and nothing on a host without DRBD.
+    """Returns the output of drbdsetup or its error, and nothing on a host without DRBD.
 
     DRBD 8.4 and 9 both have events2.  drbdsetup would load a missing kernel module, so the
     function first tests that the module is loaded.
@@ -21,7 +21,10 @@ def report() -> dict[str, str]:
     if not (os.path.exists(MODULE) and shutil.which("drbdsetup")):
         return {}
     try:
-        return {"events": must("drbdsetup", "events2", "--now", "--statistics", "all")}
+        events = must("drbdsetup", "events2", "--now", "--statistics", "all")
+        # Only versions that have a quorum report it.
+        return {"events": events,
+                "config": must("drbdsetup", "show", "all") if " quorum:" in events else ""}
     except (Failure, OSError, subprocess.TimeoutExpired) as error:
         return {"error": str(error)}
 

@@ -78,6 +78,7 @@ class Check(Enum):
     REPLICA_STATE = OVERRIDABLE, LEAVE, "A replica group would lose a state that is only in memory."
     DRBD_LAST_COPY = OVERRIDABLE, LEAVE, (
         "A DRBD resource would have no UpToDate disk on the other nodes.")
+    DRBD_QUORUM = OVERRIDABLE, LEAVE, "The Primary of a DRBD resource would have no DRBD quorum."
     UNCHECKED_DRBD = OVERRIDABLE, LEAVE, "drbdsetup has failed, and Pacemaker uses DRBD."
     PROXMOX_TIMEOUT = OVERRIDABLE, ALL, (
         "With a witness, a node could outlive its lock in the HA of Proxmox.")

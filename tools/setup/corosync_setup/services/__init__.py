@@ -7,7 +7,7 @@
     resources   judges the status of its resources
     node_state  keeps Pacemaker from fencing a node that is added or removed
     replicas    judges replica groups
-    drbd        keeps an UpToDate disk of each DRBD resource, with drbd_volumes
+    drbd        keeps DRBD's data and quorum, with drbd_volumes and drbd_quorum
     qdevice     corosync-qdevice and its certificates
     qnetd       the host of corosync-qnetd
     units       the state of the services in systemd

@@ -6,8 +6,11 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Collection, Iterator, Mapping, NamedTuple
 
+from .drbd_quorum import OFF, Config, Vote, configs_read
+
 UP_TO_DATE = "UpToDate"
 DETACHED = ("Diskless", "Failed", "Detaching")
+UNFIT = (*DETACHED, "Inconsistent", "Outdated")
 RECEIVING = ("StartingSyncT", "WFBitMapT", "WFSyncUUID", "SyncTarget", "Behind")
 PAUSED = "PausedSyncT"      # also while DRBD resynchronises another volume first
 
@@ -29,6 +32,21 @@ class Peer(NamedTuple):
     disk: str
     is_paused_by_user: bool
     out_of_sync_kib: int
+    node_id: str
+    name: str
+    is_client: bool
+
+    @property
+    def is_connected(self) -> bool:
+        return self.replication != "Off"
+
+    @property
+    def vote(self) -> Vote:
+        if self.is_client:
+            return Vote.CLIENT if self.is_connected else Vote.ABSENT_CLIENT
+        if self.is_connected:
+            return Vote.UP_TO_DATE if self.disk == UP_TO_DATE else Vote.INCOMPLETE
+        return Vote.OUTDATED if self.disk in UNFIT else Vote.UNKNOWN
 
 
 class Disk(NamedTuple):
@@ -36,6 +54,16 @@ class Disk(NamedTuple):
     is_primary: bool
     is_client: bool         # the node is diskless on purpose
     peers: list[Peer]
+    has_quorum: bool
+    config: Config
+
+    @property
+    def vote(self) -> Vote:
+        if self.is_client:
+            return Vote.CLIENT
+        if self.state in DETACHED:
+            return Vote.UNKNOWN
+        return Vote.UP_TO_DATE if self.state == UP_TO_DATE else Vote.INCOMPLETE
 
     @property
     def is_standalone(self) -> bool:
@@ -57,19 +85,23 @@ def _objects(events: str, kind: str) -> Iterator[dict[str, str]]:
             yield {key: value for key, _, value in (word.partition(":") for word in words[2:])}
 
 
-def _disks(events: str) -> dict[tuple[str, str], Disk]:
+def _disks(report: Mapping[str, str]) -> dict[tuple[str, str], Disk]:
     """Returns the disks of one node by resource and volume."""
+    events, configs = report.get("events", ""), configs_read(report.get("config", ""))
     roles = {each["name"]: each["role"] for each in _objects(events, "resource")}
     links = {(each["name"], each.get("peer-node-id")): each
              for each in _objects(events, "connection")}
     disks = {(each["name"], each["volume"]):
-             Disk(each["disk"], roles[each["name"]] == "Primary", each.get("client") == "yes", [])
+             Disk(each["disk"], roles[each["name"]] == "Primary", each.get("client") == "yes", [],
+                  each.get("quorum") != "no", configs.get(each["name"], Config()))
              for each in _objects(events, "device")}
     for each in _objects(events, "peer-device"):
         link = links[each["name"], each.get("peer-node-id")]
         disks[each["name"], each["volume"]].peers.append(Peer(
             link["connection"], link["role"], each["replication"], each["peer-disk"],
-            "user" in each.get("resync-suspended", ""), int(each.get("out-of-sync", 0))))
+            "user" in each.get("resync-suspended", ""), int(each.get("out-of-sync", 0)),
+            each.get("peer-node-id", ""), each.get("conn-name", ""),
+            each.get("peer-client") == "yes"))
     return disks
 
 
@@ -80,6 +112,10 @@ class Volume:
     resource: str
     name: str
     disks: dict[str, Disk] = field(default_factory=dict)
+
+    @property
+    def uses_quorum(self) -> bool:
+        return any(disk.config.quorum != OFF for disk in self.disks.values())
 
     def is_current(self, node: str) -> bool:
         """A disconnected disk still calls itself UpToDate while another node writes."""
@@ -107,11 +143,62 @@ class Volume:
             is_kept = any(self.disks[node].good_peer_count >= len(holders) for node in holders)
         return [] if is_kept else holders
 
-    def outlook(self, node: str) -> tuple[Prospect, str] | None:
-        """Describes the disk of a node, unless that has all data or is meant to have none."""
-        disk = self.disks.get(node)
-        if not disk or disk.is_client or self.is_current(node):
+    def _node_of(self, peer: Peer) -> str | None:
+        """DRBD knows a peer by its own id.  drbdadm names the connection after the host."""
+        by_id = {disk.config.node_id: node for node, disk in self.disks.items()}
+        return by_id.get(peer.node_id, peer.name if peer.name in self.disks else None)
+
+    def _shortfall(self, viewer: str, leaving: Mapping[str, bool]) -> str | None:
+        """Counts the votes that one node sees.  `leaving` says which disks become Outdated."""
+        disk = self.disks[viewer]
+        votes = [(viewer, disk.vote), *((self._node_of(peer), peer.vote) for peer in disk.peers
+                                        if peer.node_id not in disk.config.ignored)]
+        return disk.config.loss([(old, old.after_leave(leaving[node]) if node in leaving else old)
+                                 for node, old in votes])
+
+    def quorum_loss(self, leaving: Mapping[str, bool]) -> str | None:
+        """Says how a Primary, or its successor, would lose quorum without these nodes.
+
+        `leaving` is true for a node that takes DRBD down cleanly.  Its disk then becomes Outdated,
+        but only if a Primary remains: Pacemaker demotes a leaving one before it stops it.
+        """
+        quorate = [node for node in sorted(self.disks) if self.disks[node].has_quorum]
+        primaries = [node for node in quorate if self.disks[node].is_primary]
+        viewers = {node: node for node in primaries if node not in leaving}
+        # The view of a leaving node stands in for that of a Primary that was not asked.
+        viewers.update((peer.name, node) for node in quorate if node in leaving
+                       for peer in self.disks[node].peers
+                       if peer.role == "Primary" and not self._node_of(peer))
+        for primary, viewer in viewers.items():
+            if cause := self._shortfall(viewer, leaving):
+                return f"would lose quorum on its Primary {primary}, because {cause}"
+        if viewers or not primaries:
             return None
+        causes = [self._shortfall(node, dict.fromkeys(leaving, False)) for node in quorate
+                  if node not in leaving and self.is_current(node)]
+        if causes and all(causes):
+            return f"would have no quorum for a new Primary, because {causes[0]}"
+        return None
+
+    def _tie_breaker_outlook(self, node: str) -> tuple[Prospect, str] | None:
+        """A diskless node matters only for quorum, and only to the disks that it reaches."""
+        unreached = {other: peer for peer in self.disks[node].peers if not peer.is_connected
+                     and (other := self._node_of(peer)) and self.disks[other].config.quorum != OFF
+                     and self.is_current(other)}
+        if not unreached:
+            return None
+        text = f"{self.name} is not connected from {node} to {', '.join(sorted(unreached))}"
+        if all(peer.connection == "StandAlone" for peer in unreached.values()):
+            return Prospect.NONE, f"{text}, because it is StandAlone on {node}."
+        return Prospect.CONNECTION, f"{text}, so {node} is no tie breaker yet."
+
+    def outlook(self, node: str) -> tuple[Prospect, str] | None:
+        """Describes the disk of a node, unless that has all data or is a connected tie breaker."""
+        disk = self.disks.get(node)
+        if not disk or self.is_current(node):
+            return None
+        if disk.is_client:
+            return self._tie_breaker_outlook(node)
         prospect, reason = self._prospect(disk)
         state = "disconnected" if disk.state == UP_TO_DATE else disk.state
         return prospect, f"{self.name} is {state} on {node}{reason}."
@@ -147,9 +234,9 @@ def volumes_read(reports: Mapping[str, Mapping[str, str]]) -> tuple[list[Volume]
     errors = {node: report["error"] for node, report in reports.items() if "error" in report}
     for node, report in reports.items():
         try:
-            disks = _disks(report.get("events", ""))
-        except (KeyError, ValueError):
-            errors[node] = "The output of 'drbdsetup events2' cannot be read."
+            disks = _disks(report)
+        except (LookupError, ValueError):
+            errors[node] = "The output of drbdsetup cannot be read."
             continue
         for (resource, number), disk in disks.items():
             is_single = number == "0" and (resource, "1") not in disks
