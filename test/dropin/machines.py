@@ -39,6 +39,8 @@ mkdir -p /run/dev/shm /usr/local/etc /etc/corosync /var/lib/corosync /var/other 
 for device in null zero full random urandom; do
     touch /run/dev/$device
     mount --bind /dev/$device /run/dev/$device
+    # The host shares the inode.  Writes still work, but a program cannot change owner or mode.
+    mount -o remount,bind,ro /run/dev/$device
 done
 ln -s /proc/self/fd /run/dev/fd
 mount --rbind /run/dev /dev
