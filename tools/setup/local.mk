@@ -143,6 +143,7 @@ dist_setupstatus_DATA = \
 setupstepsdir = $(setupmodulesdir)/steps
 dist_setupsteps_DATA = \
 	tools/setup/corosync_setup/steps/__init__.py \
+	tools/setup/corosync_setup/steps/final_leave.py \
 	tools/setup/corosync_setup/steps/join.py \
 	tools/setup/corosync_setup/steps/leave.py \
 	tools/setup/corosync_setup/steps/load.py \

@@ -36,12 +36,12 @@ State = tuple[list[int], bool]      # the members, and whether they have quorum
 class Cluster:
     """The nodes that the file of this machine lists."""
 
-    def __init__(self, options: Options, first: Settings | None = None, leaver: str = "",
-                 local: Host | None = None) -> None:
-        """With a first file, the cluster does not exist yet.  `leaver` is about to be removed."""
+    def __init__(self, options: Options, first: Settings | None = None,
+                 leavers: Collection[str] = (), local: Host | None = None) -> None:
+        """With a first file, the cluster does not exist yet.  `leavers` are about to be removed."""
         self.options, self.is_new = options, first is not None
         self.local = first.host if first else local or options.connect(socket.gethostname())
-        self.own = first or _leaver_file(self.local, leaver) or _own_file(self.local)
+        self.own = first or _leaver_file(self.local, leavers) or _own_file(self.local)
         self.states: dict[int, State] = {}      # as last seen
         self.hosts: dict[int, Host] = {}
         self.absent: list[Node] = []
@@ -79,12 +79,12 @@ class Cluster:
             raise errors[node.id]
         return hosts[node.id]
 
-    def connect(self, but: Node | None = None) -> Cluster:
-        return self.hosts_reach(but).files_read()
+    def connect(self, *left_out: Node | None) -> Cluster:
+        return self.hosts_reach(*left_out).files_read()
 
-    def hosts_reach(self, but: Node | None = None) -> Cluster:
+    def hosts_reach(self, *left_out: Node | None) -> Cluster:
         """Nodes that are down become `absent`."""
-        self.hosts = self._reach_all([node for node in self.own.nodes if node != but])
+        self.hosts = self._reach_all([node for node in self.own.nodes if node not in left_out])
         return self
 
     def files_read(self) -> Cluster:
@@ -200,13 +200,14 @@ class Cluster:
             ask, "join" if view.members else "start" if self.is_new else "resume"))
 
 
-def _leaver_file(local: Host, name: str) -> Settings | None:
+def _leaver_file(local: Host, leavers: Collection[str]) -> Settings | None:
     """An interrupted removal of this machine has moved its file aside, but has left its key."""
-    if not name or local.text is not None or local.text_before is None:
+    if not leavers or local.text is not None or local.text_before is None:
         return None
     with suppress(Failure):
         file = Settings(local, local.text_before)
-        addresses = node.addresses.values() if (node := file.node(name)) else ()
+        addresses = [each for node in map(file.node, leavers) if node
+                     for each in node.addresses.values()]
         is_here = any(probe.is_own(own) for each in addresses for own in probe.resolve(each))
         if is_here and any(keys_read([file])):
             return file

@@ -23,7 +23,7 @@ from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.services import pacemaker_key  # noqa: E402
 from corosync_setup.settings import Node  # noqa: E402
-from corosync_setup.steps.leave import FinalLeave  # noqa: E402
+from corosync_setup.steps.final_leave import FinalLeave  # noqa: E402
 
 NODE = Node.make("n3", 3, {0: "192.0.2.3"})
 RULES = Rules({1: 1, 2: 1, 3: 1}, spec="S")

@@ -9,7 +9,7 @@ from ..options import Options
 from ..run import Run, names, reason
 from ..services import qdevice
 from ..settings import WITNESS, WITNESS_ID, Settings
-from ..steps.leave import FinalLeave
+from ..steps.final_leave import FinalLeave
 from ..steps.plan import Plan
 
 

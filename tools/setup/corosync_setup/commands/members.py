@@ -23,8 +23,8 @@ from ..run import Run, names, reason, say
 from ..services import node_state, pacemaker, pacemaker_key, qdevice
 from ..settings import WITNESS, Node, Settings
 from ..status import failover
+from ..steps.final_leave import FinalLeave
 from ..steps.join import FirstJoin
-from ..steps.leave import FinalLeave
 from ..steps.load import KEY_BYTES, KeyChange, Load
 from ..steps.plan import Plan
 from . import dissolve, witness
@@ -208,7 +208,7 @@ def _vote_give(plan: Plan, files: dict[int, Settings], vote: Load) -> None:
 def _candidate(cluster: Cluster, host: Host) -> tuple[Node, bool]:
     """Connects to the other nodes.  Returns the node of the host, and whether a file lists it."""
     placeholder = next((node for node in cluster.own.nodes if node.is_placeholder), None)
-    cluster.connect(but=_listed(cluster.own, host) or placeholder)
+    cluster.connect(_listed(cluster.own, host) or placeholder)
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
     running = cluster.running(needs_quorum=listed is None)
     node = listed or _newcomer(cluster, host, running, placeholder)
@@ -330,10 +330,10 @@ def remove(options: Options, run: Run) -> str:
     if not options.host:
         raise Failure("Name the node that shall be removed.")
     name = options.host[0].rpartition("@")[2]
-    cluster = Cluster(options, leaver=name)
+    cluster = Cluster(options, leavers=[name])
     cluster.own.list_check()
     node = _leaver(cluster, name)
-    cluster.connect(but=node)
+    cluster.connect(node)
     last_files = _leaver_reach(cluster, node, run)
     leavers = [file.host for file in last_files]
     running, hosts = cluster.running(needs_quorum=False), list(cluster.files)

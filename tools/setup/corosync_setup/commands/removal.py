@@ -12,7 +12,7 @@ from ..common.attempts import Attempts
 from ..run import reason, say
 from ..services import node_state, pacemaker, qdevice
 from ..settings import Node, Settings
-from ..steps.leave import FinalLeave
+from ..steps.final_leave import FinalLeave
 from ..steps.load import KeyChange, Load
 from ..steps.plan import Plan
 from . import witness

@@ -3,7 +3,7 @@
 """The steps of which the commands consist.
 
     plan      the list of a command's steps, which judges them
-    leave     a daemon stops
+    leave     a daemon stops, with final_leave for a node that does not return
     join      a daemon starts
     restart   both in one job
     load      the daemons reload

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The step Leave for nodes that do not return."""
+from contextlib import suppress
+from typing import Collection, Mapping
+
+from .. import Failure
+from ..common.attempts import Attempts
+from ..common.checks import Check, Refusal, offer
+from ..host import Host, call_all
+from ..judge import Danger, Picture
+from ..run import names
+from ..services import pacemaker
+from .leave import Leave
+from .plan import Plan
+
+CANCELED_STOPS_MAX = 3
+
+
+class FinalLeave(Leave):
+    """Nodes leave for good.  The Load that deletes them decides about quorum, and verifies it."""
+
+    kind = "remove"
+
+    def __init__(self, hosts: Mapping[int, Host], is_judged: bool = True,
+                 unreached: Collection[int] = ()) -> None:
+        super().__init__(hosts, is_judged)
+        self.numbers.update(unreached)
+
+    def pictures(self, before: Picture) -> list[Picture]:
+        return super().pictures(before)[:1]
+
+    def _failures_check(self) -> None:
+        """The other nodes know of the outstanding fence only while their Pacemaker runs."""
+        for host in self.hosts.values():
+            if unit := host.call("pacemaker_failed_service"):
+                raise Refusal(Check.FAILED_SERVICE,
+                              f"{unit} has failed on {host.name}, so resources may still run "
+                              "there. After the removal, Pacemaker could start a second copy. "
+                              "Reboot that machine first. If nothing runs there, stop Pacemaker "
+                              f"there and use {offer(Check.FAILED_SERVICE)}.")
+
+    def _others_check(self, plan: Plan) -> None:
+        """A Pacemaker that is stopping cannot be told of the removal, and may start again."""
+        others = [host for number, host in plan.hosts.items() if number not in self.hosts]
+        if stopping := pacemaker.stopping(others):
+            raise Refusal(Check.STOPPING_PACEMAKER,
+                          f"Pacemaker is still stopping on {names(stopping)}, and could fence the "
+                          "removed node at its next start. Repeat the command when it has stopped "
+                          f"or restarted there. {offer(Check.STOPPING_PACEMAKER)} does not wait.")
+
+    def check(self, plan: Plan, before: Picture) -> None:
+        if self.is_judged and not plan.options.accepts(Check.FAILED_SERVICE):
+            self._failures_check()
+        if self.is_judged and not plan.options.accepts(Check.STOPPING_PACEMAKER):
+            self._others_check(plan)
+        super().check(plan, before)
+
+    def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
+        return []
+
+    def prepare(self, plan: Plan) -> None:
+        pacemaker.stops_await(plan.run, list(self.hosts.values()))
+        super().prepare(plan)
+        # A reload that is interrupted may still end the daemon there.
+        plan.run.way_back += [(host, "service", ("start",)) for host in self.hosts.values()
+                              if host.active and self.is_judged and not plan.run.dry]
+
+    def act(self, plan: Plan) -> None:
+        """A node that has left must not start again, so nothing is undone."""
+        assert self in plan.confirmed
+        hosts = plan.run.step("stop corosync", list(self.hosts.values()))
+        # The restart of a watched unit cancels the job of a stop, which is then repeated.
+        for _ in range(CANCELED_STOPS_MAX if self.watched else 0):
+            with suppress(Failure):
+                call_all(hosts, "service", "stop")
+                return
+        call_all(hosts, "service", "stop")
+
+    def disable(self, plan: Plan) -> None:
+        hosts, attempts = list(self.hosts.values()), Attempts()
+        attempts.make(plan.run.do, "disable corosync", [host for host in hosts if host.enabled],
+                      ("service", "disable"))
+        attempts.make(pacemaker.disable, plan.run, hosts)
+        attempts.check()
