@@ -94,7 +94,7 @@ struct derived {
 	/* Frames of other nodes that this one has sent again for a third. */
 	uint64_t others_repeated;
 	uint64_t rotation_ms, rotation_us, token_work_ms, token_timeouts;
-	uint64_t dropped_count;
+	uint64_t dropped_count, unplanned_exclusions, unplanned_rings;
 	uint64_t window_frames, window_limit, queue_room, queue_used;
 	uint64_t bypass_node, bypass_bytes;
 };
@@ -113,6 +113,8 @@ derived_value(const void *of, size_t at)
 		.rotation_ms = ring->rotation_ns / MS_NS,
 		.rotation_us = ring->rotation_ns / US_NS,
 		.token_timeouts = COUNT(of, token_retransmit_tx) - COUNT(of, token_answer_tx),
+		.unplanned_exclusions = stats->unplanned_exclusions,
+		.unplanned_rings = stats->unplanned_rings,
 		.window_frames = ring->window_frames,
 		.window_limit = (uintptr_t) totem_limit_name(ring->limit),
 		.queue_room = stats->from.totem == nullptr ? 0 : totem_app_room(stats->from.totem),
@@ -227,6 +229,8 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("token_hold_cancel_rx", hold_cancel_rx),
 	TOTEM("token_hold_cancel_tx", hold_cancel_tx),
 	DERIVED("token_rotation_us", CS_VALUE_UINT64, rotation_us),
+	DERIVED("unplanned_exclusions", CS_VALUE_UINT64, unplanned_exclusions),
+	DERIVED("unplanned_rings", CS_VALUE_UINT64, unplanned_rings),
 	DERIVED("window_frames", CS_VALUE_UINT32, window_frames),
 	DERIVED("window_limit", CS_VALUE_STRING, window_limit),
 	TOTEM("window_limited_clients", limited[TOTEM_LIMIT_BRAKE]),
@@ -334,7 +338,7 @@ clear(void *instance, const char *key, const struct cs_value *)
 	if (all || strcmp(what, "totem") == 0) {
 		stats->totem_base = *stats_of_ring(stats);
 		stats->totem_base_ns = shell_now_ns();
-		stats->failures = 0;
+		stats->failures = stats->unplanned_exclusions = stats->unplanned_rings = 0;
 		stats_latency_clear(stats);
 	}
 	if (all || strcmp(what, "schedmiss") == 0)
@@ -416,15 +420,29 @@ stats_free(struct stats *stats)
 	return nullptr;
 }
 
+/* Whether a fault has made this node form the same ring again.  If another member has begun the
+ * change, only that one knows the reason, and counts it. */
+static bool
+is_ring_repeated(const struct stats *stats, const struct totem_configuration *config)
+{
+	if (config->left_count > 0 || config->member_count != stats->member_count)
+		return false;
+	return config->cause != TOTEM_CAUSE_JOIN && config->cause != TOTEM_CAUSE_COMMAND
+	    && config->cause != TOTEM_CAUSE_LEFT;
+}
+
 void
 stats_departures(struct stats *stats, const struct totem_configuration *config)
 {
-	bool failed = false;
+	size_t failed_count = 0;
 
 	for (size_t i = 0; i < config->left_count; i++)
-		failed = failed || config->left[i].how != TOTEM_CAUSE_LEFT;
-	if (failed && config->cause != TOTEM_CAUSE_TOKEN_LOST)
+		failed_count += config->left[i].how != TOTEM_CAUSE_LEFT;
+	if (failed_count > 0 && config->cause != TOTEM_CAUSE_TOKEN_LOST)
 		stats->failures++;
+	stats->unplanned_exclusions += failed_count;
+	if (failed_count > 0 || is_ring_repeated(stats, config))
+		stats->unplanned_rings++;
 }
 
 void

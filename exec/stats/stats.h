@@ -56,7 +56,7 @@ void stats_client_remove(struct stats *stats, struct ipc_conn *conn);
 void stats_members(struct stats *stats, const struct cs_configuration *configuration);
 /* The same after a change of the node list, which has new addresses or lacks nodes that left. */
 void stats_members_listed(struct stats *stats);
-/* Counts a regular configuration that lacks a member which did not say that it leaves. */
+/* Counts the failures that a regular configuration shows.  Call it before stats_members(). */
 void stats_departures(struct stats *stats, const struct totem_configuration *config);
 /* Records a pause of the daemon. */
 void stats_pause(struct stats *stats, uint64_t late_ns);

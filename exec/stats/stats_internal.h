@@ -60,6 +60,7 @@ struct stats {
 	struct totem_stats totem_base;	/* the counters when they were last cleared */
 	uint64_t totem_base_ns;		/* that time */
 	uint64_t failures;		/* rings that a failed member has ended */
+	uint64_t unplanned_exclusions, unplanned_rings;
 	struct latency latency_base;
 	uint64_t closed_base;
 	struct stats_pause pauses[STATS_PAUSES_MAX];	/* the newest one first */

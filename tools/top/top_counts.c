@@ -37,6 +37,11 @@ const struct count_info count_info[COUNT_COUNT] = {
 	    "Rings that broke because a member failed or no token came." },
 	[COUNT_RINGS] = { "stats.srp.operational_entered", "rings_total", nullptr, 0,
 	    "Rings that were formed." },
+	[COUNT_UNPLANNED_RINGS] = { "stats.srp.unplanned_rings", "unplanned_rings_total", nullptr,
+	    0, "Membership changes that a failure caused.  Clean stops and starts do not count." },
+	[COUNT_EXCLUSIONS] = { "stats.srp.unplanned_exclusions", "unplanned_exclusions_total",
+	    nullptr, 0, "Members that this node lost without a clean stop, for example by a crash, "
+	    "a network outage or fencing." },
 	[COUNT_GATHERINGS] = { "stats.srp.gather_entered", "gatherings_total", nullptr, 0,
 	    "Attempts to form a ring." },
 	[COUNT_VOTES] = { "stats.srp.bypass_votes", "bypass_votes_total", nullptr, 0,
