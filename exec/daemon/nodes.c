@@ -11,6 +11,8 @@
 #include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
 #include "exec/log/log.h"
+#include "exec/log/recorder.h"
+#include "exec/os/clock.h"
 #include "exec/daemon/nodes.h"
 #include "exec/daemon/reload.h"
 #include "exec/ring/shell.h"
@@ -81,9 +83,14 @@ change_say(const struct config *now, const struct config *next)
 		else if (address != nullptr)
 			text_add(&moved, " %" PRIu64 " (%s)", node->node_id, address);
 	}
-	for (size_t i = 0; i < now->node_count; i++)
-		if (config_node_index(next, (uint32_t) now->nodes[i].node_id) < 0)
-			text_add(&removed, " %" PRIu64, now->nodes[i].node_id);
+	for (size_t i = 0; i < now->node_count; i++) {
+		const uint32_t node_id = (uint32_t) now->nodes[i].node_id;
+
+		if (config_node_index(next, node_id) >= 0)
+			continue;
+		text_add(&removed, " %" PRIu32, node_id);
+		record_event(&recorder_history, SITE_REMOVED, shell_now_ns(), node_id, 0);
+	}
 	list_say(&line, "Added", &added);
 	list_say(&line, "Removed", &removed);
 	list_say(&line, "New address", &moved);

@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Each file of the flight recorder begins with a copy of this table.  Programs know the names of
- * the events and values, so these keep their meaning.  Some sentences are those of the 1.x
+ * the events and values, so these keep their meaning.  In a sentence, corosync-fplay replaces a
+ * name from a list by its phrase in fplay_print.c.  Some sentences are those of the 1.x
  * generation, which administrators and scripts know.
  */
 #include <syslog.h>
@@ -19,7 +20,7 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_TEXT] = { "text", "", CS_RECORD_KIND_EVENT, 0, {}, "" },
 	[SITE_LOG] = { "log", "", CS_RECORD_KIND_LOG, 0, {}, "" },
 	[SITE_CLOCK] = { "clock", "MAIN", CS_RECORD_KIND_CLOCK, LOG_DEBUG, {},
-	    "The system clock shows {wall:u} ns since 1970, and {expected:u} were expected" },
+	    "The system clock was set to {wall:u} ns since 1970, from {expected:u} ns" },
 
 	[SITE_RING_STATE] = NAMES("ring_state", "IDLE|GATHER|COMMIT|RECOVERY|OPERATIONAL"),
 	[SITE_CAUSE] = NAMES("cause", "no cause|start|token lost|port closed|silent|left|restarted|"
@@ -39,21 +40,21 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_STATE] = EVENT("state", "TOTEM", LOG_INFO, "entering {to:ring_state} state from "
 	    "{from:ring_state}: {cause:cause}, node {node}"),
 	[SITE_CONDEMNED] = EVENT("condemned", "TOTEM", LOG_NOTICE,
-	    "Node {node} was given up: {cause:cause}"),
+	    "Node {node} is excluded from the next ring: {cause:cause}"),
 	[SITE_SUSPECTED] = EVENT("suspected", "TOTEM", LOG_INFO,
-	    "Node {node} is suspected: {cause:cause}"),
-	[SITE_TOKEN] = EVENT("token", "TOTEM", TRACE, "Received token {token:x}: frames up to "
-	    "{seq:x} have numbers, all members have those up to {aru:x}"),
+	    "Node {node} may have failed, and is being probed: {cause:cause}"),
+	[SITE_TOKEN] = EVENT("token", "TOTEM", TRACE, "Received token {token:x}: the highest "
+	    "sequence number is {seq:x}, and all members have the frames up to {aru:x}"),
 	[SITE_SENT] = EVENT("sent", "TOTEM", TRACE,
 	    "mcasted message added to pending queue|{messages:u}{from:x}{to:x}"),
 	[SITE_RECEIVED] = EVENT("received", "TOTEM", TRACE,
-	    "Received frame {seq:x} of node {node} with {bytes:u} bytes"),
+	    "Received frame {seq:x} from node {node} with {bytes:u} bytes"),
 	[SITE_DROPPED] = EVENT("dropped", "TOTEM", TRACE,
-	    "Dropped a frame of type {type:u} that names node {node}: {why:drop}"),
+	    "Dropped a frame of type {type:u} from node {node}: {why:drop}"),
 	[SITE_AGAIN] = EVENT("retransmitted", "TOTEM", LOG_DEBUG,
-	    "Sent frame {seq:x} of node {node} again"),
+	    "Retransmitted frame {seq:x}, which node {node} had sent first"),
 	[SITE_MISSING] = EVENT("missing", "TOTEM", LOG_DEBUG,
-	    "Asked for the missing frame {seq:x}"),
+	    "Requested the retransmission of the missing frame {seq:x}"),
 	[SITE_RELEASED] = EVENT("released", "TOTEM", TRACE,
 	    "releasing messages up to and including {seq:x}"),
 	[SITE_EXPIRED] = EVENT("timer", "TOTEM", TRACE, "The timer for {timer:timer} expired"),
@@ -73,15 +74,16 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_PATH_LOSSY] = EVENT("path_lossy", "TOTEM", LOG_NOTICE,
 	    "Link {link:u} to node {node} loses {permille:u} of 1000 packets"),
 	[SITE_PATH_SOUND] = EVENT("path_sound", "TOTEM", LOG_NOTICE,
-	    "Link {link:u} to node {node} loses no more packets"),
+	    "Link {link:u} to node {node} no longer loses packets"),
 	[SITE_PATH_MTU] = EVENT("path_mtu", "TOTEM", LOG_NOTICE,
 	    "Link {link:u} to node {node} carries packets of up to {bytes:u} bytes|{mtu:u}"),
 	[SITE_PATH_BLOCKED] = EVENT("path_blocked", "TOTEM", LOG_WARNING,
 	    "Link {link:u} to node {node} does not carry packets of {bytes:u} bytes"),
 	[SITE_TERM] = EVENT("term", "TOTEM", LOG_DEBUG,
-	    "Term {term:u} begins behind frame {seq:x}, and its token bypasses node {node}"),
+	    "The members continue with a new token (number {term:u}) after frame {seq:x}.  It "
+	    "skips the unresponsive node {node} (0: it skips none)"),
 	[SITE_RETURNED] = EVENT("returned", "TOTEM", LOG_DEBUG,
-	    "Node {node} gets the token again after {time:t}"),
+	    "Node {node} receives the token again, after the token skipped it for {time:t}"),
 
 	[SITE_SYNC_BEGUN] = EVENT("sync_begun", "SYNC", LOG_DEBUG,
 	    "Starting synchronization for ({engine:s})"),
@@ -96,14 +98,15 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_ENGINE_CALLED] = EVENT("engine_called", "SERV", LOG_DEBUG,
 	    "Called {call:call}() of service {service:u}"),
 	[SITE_ENGINE_EVENT] = EVENT("engine", "SERV", LOG_DEBUG,
-	    "Service {service:u}: {text:s} {a:u} {b:u}"),
+	    "Service {service:u} reports: {text:s} {a:u} {b:u}"),
 
 	[SITE_CLIENT_OPENED] = EVENT("client_opened", "IPC", LOG_DEBUG,
 	    "Process {pid:u} connected to service {service:u}"),
 	[SITE_CLIENT_CLOSED] = EVENT("client_closed", "IPC", LOG_DEBUG,
-	    "The connection of process {pid:u} to service {service:u} has ended"),
-	[SITE_CLIENT_TURN] = EVENT("client_turn", "IPC", TRACE, "Took {requests:u} requests with "
-	    "{bytes:u} bytes of process {pid:u} for service {service:u}, after {events:u} events"),
+	    "The connection of process {pid:u} to service {service:u} was closed"),
+	[SITE_CLIENT_TURN] = EVENT("client_turn", "IPC", TRACE, "Read {requests:u} requests with "
+	    "{bytes:u} bytes from process {pid:u} for service {service:u}; the process has been "
+	    "sent {events:u} events so far"),
 	[SITE_KEY] = EVENT("key", "CMAP", LOG_DEBUG, "The key {key:s} was {change:change}"),
 	[SITE_KEY_OF_CLIENT] = EVENT("key", "CMAP", LOG_DEBUG,
 	    "The key {key:s} was {change:change} by process {pid:u}"),
@@ -113,11 +116,11 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_DOING_CALL] = EVENT("calling", "SERV", LOG_DEBUG,
 	    "{call:call}() of service {service:u}"),
 	[SITE_DOING_REQUEST] = EVENT("answering", "SERV", LOG_DEBUG,
-	    "a request to service {service:u} of process {pid:u}"),
+	    "a request to service {service:u} from process {pid:u}"),
 
 	[SITE_CRASH] = EVENT("crash", "MAIN", LOG_CRIT,
-	    "Ended by {name:s} (signal {signal:u}) at code address {code:x}, data address "
-	    "{data:x}"),
+	    "The daemon crashed with {name:s} (signal {signal:u}) at code address {code:x}, data "
+	    "address {data:x}"),
 	[SITE_CRASH_FRAME] = EVENT("crash_frame", "MAIN", LOG_CRIT,
 	    "#{depth:u} {address:x} {place:s}"),
 
@@ -127,68 +130,80 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_PAUSED] = EVENT("paused", "TOTEM", LOG_NOTICE,
 	    "The daemon did not run for at least {least:t}, and at most {most:t}"),
 	[SITE_STALLED] = EVENT("stalled", "TOTEM", LOG_INFO,
-	    "Delivery goes on after a stop of {time:t}"),
+	    "Message delivery continues after an interruption of {time:t}"),
 	[SITE_SILENT] = EVENT("silent", "TOTEM", LOG_INFO,
-	    "Node {node} was not heard for {time:t} while the token was missing"),
+	    "Node {node} was unresponsive for {time:t} while the token was missing"),
 	[SITE_UNHEARD] = EVENT("unheard", "TOTEM", LOG_NOTICE,
-	    "Node {node} has not been heard for {time:t}, although the token goes round"),
+	    "No packet has arrived from node {node} for {time:t}, although the token circulates"),
 	[SITE_HEARD] = EVENT("heard", "TOTEM", LOG_NOTICE,
-	    "Node {node} is heard again, or is no longer a member"),
+	    "Packets from node {node} arrive again, or it is no longer a member"),
 	[SITE_APART] = EVENT("apart", "TOTEM", LOG_INFO,
-	    "The former member {node} has not been heard for {time:t}"),
+	    "No packet has arrived from the former member {node} for {time:t}"),
 	[SITE_LOSING] = EVENT("losing", "TOTEM", LOG_NOTICE,
-	    "Frames are being lost: {requests:u} requests for missing ones, {frames:u} received"),
+	    "Frames are being lost: this node requested {requests:u} retransmissions while it "
+	    "received {frames:u} frames"),
 	[SITE_LOSING_ENDED] = EVENT("losing_ended", "TOTEM", LOG_NOTICE,
-	    "Hardly any frame has been lost for {time:t}"),
+	    "The packet loss has ended: almost no frames were lost in the last {time:t}"),
 	[SITE_PATH_ANSWERS] = EVENT("path_answers", "TOTEM", LOG_INFO,
 	    "Link {link:u} to node {node} answers probes again"),
 	[SITE_STRANGER] = EVENT("stranger", "TOTEM", LOG_WARNING,
-	    "Frames from the address of node {node} have {sealing:sealing}"),
+	    "Packets from the address of node {node} are ignored, because they use "
+	    "{sealing:sealing}"),
 	[SITE_QUORUM] = EVENT("quorum", "QUORUM", LOG_INFO,
-	    "Quorate: {quorate:u}, with {votes:u} votes of {needed:u} that are needed"),
+	    "Quorate: {quorate:u} (1 is yes, 0 is no), with {votes:u} votes; quorum needs "
+	    "{needed:u}"),
 	[SITE_SLOWED] = EVENT("slowed", "IPC", LOG_NOTICE,
-	    "The ring was slowed for {time:t}, because process {pid:u} did not read its events"),
+	    "All senders were throttled for {time:t}, because process {pid:u} did not read its "
+	    "events"),
 	[SITE_BYPASSED] = EVENT("bypassed", "TOTEM", LOG_INFO,
-	    "Node {node} was bypassed for {time:t}, and its longest silence was {silence:t}"),
+	    "The token skipped node {node} for {time:t}.  That node was unresponsive for up to "
+	    "{silence:t} at a time"),
 	[SITE_SICK] = EVENT("sick", "TOTEM", LOG_WARNING,
-	    "Answers of node {node} have been lost or late for {time:t}|{verdict:u}"),
+	    "Node {node} is degraded: its replies have been lost or late for {time:t}|{verdict:u}"),
 	[SITE_SICK_ENDED] = EVENT("sick_ended", "TOTEM", LOG_NOTICE,
-	    "Node {node} has answered in time for {time:t}, or is no longer a member"),
+	    "Node {node} is no longer degraded: it has replied in time for {time:t}, or has left "
+	    "the ring"),
 	[SITE_BRIDGED] = EVENT("bridged", "TOTEM", LOG_WARNING,
-	    "For {time:t}, frames have reached node {node} only through node {bridge:u}"),
+	    "For {time:t}, frames have reached node {node} only through the relay node {bridge:u}"),
 	[SITE_DIRECT] = EVENT("direct", "TOTEM", LOG_NOTICE,
-	    "Frames to node {node} have not been bridged for {time:t}"),
+	    "Frames have reached node {node} without a relay node for {time:t}"),
 	[SITE_QUIET] = EVENT("quiet", "TOTEM", LOG_WARNING,
-	    "Node {node} has been silent for {time:t}, of {tolerance:t} that are tolerated"),
+	    "Node {node} has been unresponsive for {time:t}; the failure timeout is {tolerance:t}"),
 	[SITE_LAST_HEARD] = EVENT("last_heard", "TOTEM", LOG_INFO,
-	    "Node {node} was last heard {time:t} ago|{incarnation:u}"),
+	    "Node {node} has left the ring.  Its last packet arrived {time:t} ago|{incarnation:u}"),
 	[SITE_HEARD_AGAIN] = EVENT("heard_again", "TOTEM", LOG_INFO,
-	    "The former member {node} is heard again after {time:t}"),
+	    "Packets from the former member {node} arrive again after {time:t}"),
 	[SITE_PAUSE_REASON] = NAMES("pause_reason", "unknown|the hypervisor|other processes|"
 	    "the CPU limit of its cgroup|the freezer of its cgroup|paging|a stop signal|"
 	    "a suspension of the machine"),
 	[SITE_PAUSE_CAUSE] = EVENT("pause_cause", "MAIN", LOG_NOTICE,
 	    "The cause of the pause of {least:t} was {cause:pause_reason}|{end:u}{evidence:t}"),
 	[SITE_SAVED] = EVENT("saved", "MAIN", LOG_DEBUG,
-	    "The history is written to disk, in boot {boot:s}|{previous:u}"),
-	[SITE_LEAVING] = EVENT("leaving", "MAIN", LOG_NOTICE, "The daemon is shut down by {by:s}"),
+	    "The incident history is being written to disk; the boot id is {boot:s}|{previous:u}"),
+	[SITE_LEAVING] = EVENT("leaving", "MAIN", LOG_NOTICE,
+	    "The daemon is stopping cleanly, as requested by {by:s}"),
 	[SITE_WATCHDOG] = EVENT("watchdog", "MAIN", LOG_CRIT,
-	    "The watchdog of the service manager ends the daemon, which has not run for {time:t}"),
+	    "The watchdog of systemd kills the daemon, which has been hanging for {time:t}"),
 	[SITE_RESULT] = EVENT("result", "MAIN", LOG_CRIT,
-	    "The service manager gives the result {result:s}"),
+	    "The daemon has exited, and systemd reports the result '{result:s}'"),
 	[SITE_LAGGARD] = EVENT("laggard", "IPC", LOG_NOTICE,
-	    "Process {pid:u} does not keep up with its events|{disconnected:u}"),
+	    "The client process {pid:u} reads its events too slowly|{disconnected:u}"),
 	[SITE_STANDING_NAME] = NAMES("standing_name", "good|slow|sick"),
 	[SITE_GRADE] = NAMES("grade", "prompt|slow|shaky|silent|lossy"),
 	[SITE_STANDING_REASON] = NAMES("standing_reason", "its answers show it|the stall has ended|"
 	    "the programs were served|it has joined|its delay is new|the fault may be ours|"
 	    "a member has an earlier version|it has restarted|it returns from an exclusion"),
-	[SITE_STANDING] = EVENT("standing", "TOTEM", LOG_DEBUG, "The standing of node {node} is "
-	    "{standing:standing_name} with the grade {grade:grade}: {reason:standing_reason}"),
+	[SITE_STANDING] = EVENT("standing", "TOTEM", LOG_DEBUG, "Node {node} now counts as "
+	    "{standing:standing_name} (it {grade:grade}), because {reason:standing_reason}"),
 	[SITE_LINK_CLOSED] = EVENT("link_closed", "TOTEM", LOG_NOTICE, "Link {link:u} is closed"),
-	[SITE_EXCLUDED] = EVENT("excluded", "TOTEM", LOG_NOTICE, "Rule {rule:s} excludes node "
-	    "{node}, as node {observer:u} has found: for {time:t} of {limit:t} allowed, round trip "
-	    "{round_trip:t}, {loss:u} % of the probes lost"),
-	[SITE_REFUSED] = EVENT("refused", "TOTEM", LOG_NOTICE, "Rule {rule:s} keeps node {node} out"
-	    "|{member:u}{remaining:t}{round_trip:t}{loss:u}{version:u}"),
+	[SITE_EXCLUDED] = EVENT("excluded", "TOTEM", LOG_NOTICE, "Node {node} was excluded by the "
+	    "rule '{rule:s}'.  Node {observer:u} detected the cause, which lasted {time:t} with a "
+	    "limit of {limit:t}; the round trip was {round_trip:t}, and the packet loss "
+	    "{loss:u} %"),
+	[SITE_REFUSED] = EVENT("refused", "TOTEM", LOG_NOTICE, "Node {node} cannot join because "
+	    "of the rule '{rule:s}'|{member:u}{remaining:t}{round_trip:t}{loss:u}{version:u}"),
+	[SITE_REMOVED] = EVENT("removed", "TOTEM", LOG_NOTICE,
+	    "Node {node} was removed from the node list"),
+	[SITE_UPTIME] = EVENT("uptime", "TOTEM", LOG_DEBUG,
+	    "Node {node} has joined, and its daemon has been running for {time:t}"),
 };

@@ -10,6 +10,7 @@
 #include <sys/param.h>
 #include <syslog.h>
 
+#include <corosync/util/clock.h>
 #include "exec/log/recorder.h"
 #include "exec/observer/internal.h"
 
@@ -277,6 +278,16 @@ history_state(struct history *h, uint64_t now_ns)
 	h->flows = false;
 }
 
+/* After a power failure, this shows whether the other nodes were down too.  An incarnation is the
+ * system time at which its daemon started. */
+static void
+uptime_note(const struct totem_member *member)
+{
+	const uint64_t wall_ns = clock_read_ns(CLOCK_REALTIME);
+
+	note(SITE_UPTIME, member->node_id, wall_ns - MIN(member->incarnation, wall_ns), 0);
+}
+
 void
 history_configuration(struct observer *o, const struct totem_configuration *config)
 {
@@ -298,6 +309,8 @@ history_configuration(struct observer *o, const struct totem_configuration *conf
 		h->named = heard->at_ns == 0 && h->member_count > 0 ? 0 : h->named;
 		heard->at_ns = heard->at_ns == 0 ? shell_now_ns() : heard->at_ns;
 		heard->member = true;
+		if (heard->incarnation != config->members[i].incarnation)
+			uptime_note(&config->members[i]);
 		heard->incarnation = config->members[i].incarnation;
 		heard->strange = heard->apart = false;
 	}
