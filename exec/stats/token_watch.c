@@ -1,21 +1,18 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <inttypes.h>
-
 #include "exec/base/ns.h"
-#include "exec/log/log.h"
 #include "exec/stats/token_watch.h"
 
-/* Returns how late the token is, or 0 when that need not be reported. */
-static uint64_t
-token_watch_late_ns(struct token_watch *watch, uint64_t now_ns)
+/* Notes a late token, which the observer then logs. */
+static void
+delay_look(struct token_watch *watch, uint64_t now_ns)
 {
 	uint64_t last_ns = totem_stats(watch->totem)->token_last_ns;
 	size_t count;
 
 	if (now_ns < last_ns + watch->late_ns)
-		return 0;
+		return;
 	/* A bypassed node gets no token, but answers to its requests. */
 	watch->served_ns = ns_later(watch->served_ns, totem_bypass(watch->totem).served_ns);
 	last_ns = ns_later(last_ns, watch->served_ns);
@@ -23,10 +20,9 @@ token_watch_late_ns(struct token_watch *watch, uint64_t now_ns)
 	/* A single node waits for no token, and there is none while a ring is being formed. */
 	if (count < 2 || totem_state(watch->totem) != TOTEM_OPERATIONAL || last_ns == 0
 	    || now_ns < last_ns + watch->late_ns || last_ns == watch->said_token_ns)
-		return 0;
+		return;
 	watch->said_token_ns = last_ns;		/* this delay is reported only once */
 	watch->said_late_ns = now_ns - last_ns;
-	return watch->said_late_ns;
 }
 
 static void
@@ -47,10 +43,7 @@ averages_update(struct token_watch *watch, uint64_t now_ns)
 void
 token_watch_look(struct token_watch *watch, uint64_t now_ns)
 {
-	uint64_t late_ns = watch->late_ns == 0 ? 0 : token_watch_late_ns(watch, now_ns);
-
-	if (late_ns != 0)
-		log_line(LOG_SUBSYS_TOTEM, LOG_WARNING, "Token has not been received in %" PRIu64
-		    " ms", late_ns / 1000000);
+	if (watch->late_ns != 0)
+		delay_look(watch, now_ns);
 	averages_update(watch, now_ns);
 }
