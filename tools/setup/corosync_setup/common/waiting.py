@@ -11,10 +11,14 @@ QUIET_S = 10        # a longer wait is explained
 
 
 class Delay(NamedTuple):
-    """Says in complete sentences what is still missing, and for how long that is acceptable."""
+    """Says in complete sentences what is still missing, and for how long that is acceptable.
+
+    Each sentence names its node or resource.  `details` is called only for a message.
+    """
 
     patience_s: float
     faults: list[str]
+    details: Callable[[], list[str]] = list
 
 
 NO_DELAY = Delay(0, [])
@@ -39,11 +43,13 @@ def wait(what: str, look: Callable[[], Delay]) -> bool:
         last = now
         if spent[delay.patience_s] > delay.patience_s:
             total_s = sum(min(budget, used) for budget, used in spent.items())
-            raise Overdue("\n".join([f"{what} in {total_s:.0f} s.", *delay.faults]))
-        if now - told_at > QUIET_S and delay.faults != told:
-            told, told_at = delay.faults, now
+            raise Overdue("\n".join([f"{what} in {total_s:.0f} s.", *delay.faults,
+                                     *delay.details()]))
+        if now - told_at > QUIET_S:
+            earlier, told, told_at = told, [*delay.faults, *delay.details()], now
             with suppress(OSError):
-                print(f"Note: Still waiting. {' '.join(delay.faults)}", flush=True)
+                if told != earlier:
+                    print(f"Note: Still waiting. {' '.join(told)}", flush=True)
         time.sleep(min(1, 0.1 + (now - began) / 10))
     return bool(spent)
 
