@@ -158,7 +158,7 @@ class Pacemaker21(Case):
     def test_a_slow_start_leaves_time_for_the_promotion(self) -> None:
         busy = {"dc": "S_TRANSITION_ENGINE", "resources": HEALTHY}
         self.waits(950, HEALTHY, {0: busy, 900: NOT_PROMOTED, 950: HEALTHY})
-        self.waits(1800, HEALTHY, {0: busy}, "n2 is in S_TRANSITION_ENGINE")
+        self.waits(1800, HEALTHY, {0: busy}, "n2 is running actions")
 
     def test_old_failures_and_deliberate_changes_block_nothing(self) -> None:
         self.waits(0, FAILED, {0: FAILED})
@@ -453,7 +453,7 @@ class Waits(Case):
                                                   "resources": starting}, 900: {}}).rest_await()
         self.assertTrue(900 <= self.now <= 902)
         self.assertIn("Pacemaker is starting place on n1.", self.output.getvalue())
-        with self.assertRaisesRegex(Failure, "(?s)in 300 s.*S_ELECTION.*--accept busy-pacemaker"):
+        with self.assertRaisesRegex(Failure, "(?s)in 300 s.*electing.*--accept busy-pacemaker"):
             self.plan({0: {"dc": "S_ELECTION"}}).rest_await()
         self.plan({0: {"dc": "S_ELECTION"}}, Check.BUSY_PACEMAKER).rest_await()
         self.assertEqual(self.now, 0)

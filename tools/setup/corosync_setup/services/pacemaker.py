@@ -3,6 +3,7 @@
 """Queries and controls Pacemaker for the commands."""
 import shlex
 import time
+from contextlib import suppress
 from typing import Any, Callable, Collection
 from xml.etree import ElementTree
 
@@ -23,6 +24,12 @@ NOTICE_S = 5
 START_S = 30
 DETAIL_S = 5        # after this time, a wait for a transition also reads the status
 RUNNING, ENDED = ("active", "activating"), ("inactive", "failed")
+UNIT_TEXTS = {"activating": "is starting", "deactivating": "is stopping"}
+CONTROLLER_TEXTS = {
+    "": "does not answer yet", "S_STARTING": "is starting", "S_STOPPING": "is stopping",
+    "S_PENDING": "waits for a DC", "S_ELECTION": "is electing a DC",
+    "S_INTEGRATION": "waits for nodes to join", "S_FINALIZE_JOIN": "waits for nodes to join",
+    "S_POLICY_ENGINE": "is planning actions", "S_TRANSITION_ENGINE": "is running actions"}
 
 
 def _states(hosts: list[Host]) -> dict[Host, str]:
@@ -84,11 +91,26 @@ def start_obstacle(host: Host) -> str | None:
                         "See 'journalctl -u sbd' there.", *said])
 
 
+def actions(hosts: list[Host]) -> list[str]:
+    """Describes the actions under way.  Pacemaker no longer answers near the end of its stop."""
+    for host in hosts:
+        with suppress(Failure):
+            return _actions_describe(status(host))
+    return []
+
+
+def _actions_describe(now: Resources) -> list[str]:
+    return [f"Pacemaker is {each}."
+            for each in [*(f"fencing {node}" for node in sorted(now.unclean)), *now.actions]]
+
+
 def _stop_delay(hosts: list[Host], *final: str) -> Delay:
     if obstacles := list(filter(None, map(stop_obstacle, hosts))):
         raise Failure("\n".join(obstacles))
-    return Delay(STOP_PATIENCE_S, [f"Pacemaker is {state} on {host.name}."
-                                   for host, state in _states(hosts).items() if state not in final])
+    busy = {host: state for host, state in _states(hosts).items() if state not in final}
+    return Delay(STOP_PATIENCE_S, [f"Pacemaker {UNIT_TEXTS.get(state, 'still runs')} on "
+                                   f"{host.name}." for host, state in busy.items()],
+                 lambda: actions([*busy]))
 
 
 def stop(run: Run, hosts: list[Host]) -> None:
@@ -123,12 +145,16 @@ def _controllers(hosts: list[Host], needed: Collection[Host]) -> dict[Host, str]
             if state or units[host] in RUNNING}
 
 
+def busy_controllers(states: dict[Host, str]) -> list[str]:
+    return [f"Pacemaker on {host.name} {CONTROLLER_TEXTS.get(state, f'is busy ({state})')}."
+            for host, state in states.items() if state not in ("S_IDLE", "S_NOT_DC")]
+
+
 def _unrest(states: dict[Host, str]) -> list[str]:
     """Describes the controllers, unless they have one DC, which is idle."""
-    if [state for state in states.values() if state != "S_NOT_DC"] == ["S_IDLE"]:
+    if not states or [state for state in states.values() if state != "S_NOT_DC"] == ["S_IDLE"]:
         return []
-    return [f"Pacemaker on {host.name} is in {state or 'no state'}."
-            for host, state in states.items()]
+    return busy_controllers(states) or [f"Pacemaker on {names([*states])} has no single DC."]
 
 
 def rest_await(what: str, hosts: list[Host], needed: Collection[Host] = (),
@@ -147,8 +173,7 @@ def rest_await(what: str, hosts: list[Host], needed: Collection[Host] = (),
         now = status(coordinator)
         if now.unclean and not awaits_fences:
             return NO_DELAY
-        actions = [*(f"fencing {node}" for node in sorted(now.unclean)), *now.actions]
-        return Delay(STOP_PATIENCE_S, faults + [f"Pacemaker is {each}." for each in actions])
+        return Delay(STOP_PATIENCE_S, faults + _actions_describe(now))
 
     def look() -> Delay:
         states = _controllers(hosts, needed)
@@ -174,7 +199,7 @@ def is_idle(coordinator: Host) -> bool:
 def settle(run: Run, hosts: list[Host]) -> None:
     """Waits until these hosts, which must be all that run Pacemaker, have joined and are idle."""
     hosts = run.step("wait until Pacemaker is idle", hosts)
-    rest_await("Pacemaker has not come to rest", hosts, needed=hosts)
+    rest_await("Pacemaker has not become idle", hosts, needed=hosts)
 
 
 def unmanaged(host: Host) -> list[str]:

@@ -24,17 +24,15 @@ def begin(run: Run, hosts: list[Host]) -> None:
     hosts = run.step("begin Pacemaker's maintenance", hosts)
 
     def busy() -> list[str]:
-        return [f"{host.name} is in {state or 'no state'}." for host, state in
-                zip(hosts, call_all(hosts, "pacemaker_controller"))
-                if state not in ("S_IDLE", "S_NOT_DC")]
+        return pacemaker.busy_controllers(dict(zip(hosts, call_all(hosts, "pacemaker_controller"))))
 
-    until(pacemaker.PATIENCE_S, "Pacemaker has not come to rest", busy)
+    until(pacemaker.PATIENCE_S, "Pacemaker has not become idle", busy)
     for host in hosts:
         if not pacemaker.in_maintenance(pacemaker.cib(host)):
             host.call("maintenance_set", "true")
         if managed := host.call("maintenance_managed"):
             raise Failure(f"Pacemaker manages {', '.join(managed)} in spite of the maintenance.")
-    until(pacemaker.PATIENCE_S, "Pacemaker has not come to rest", busy)
+    until(pacemaker.PATIENCE_S, "Pacemaker has not become idle", busy)
 
 
 def restore(run: Run, hosts: dict[int, Host], saved: dict[int, Any]) -> None:
