@@ -40,6 +40,7 @@ class Run:
         self.advice: list[str] = []     # what is left to the administrator after a success
         self.way_back: list[Action] = []
         self.has_kept = False
+        self.announced: set[str] = set()    # the kinds of the dangers that it has warned of
         self.managers: set[Host] = set()    # the command has started Pacemaker there
         # It begins a rollback, and may return a reason to omit the rest.
         self.rollback_begin: Callable[[], str | None] | None = None
@@ -86,12 +87,20 @@ class Run:
                       ) -> None:
         """Waits until these hosts are members, and have quorum."""
         waiting = self.step("wait for the members and quorum", list(hosts.values()))
-        listed = set(allowed)
+
+        def fault(members: list[int], quorate: bool) -> str | None:
+            if not members:
+                return "does not answer"
+            if missing := [hosts[number] for number in hosts if number not in members]:
+                return f"does not have {names(missing)} as a member"
+            if surplus := [number for number in members if number not in allowed]:
+                return f"still has node {surplus[0]} as a member"
+            return "has no quorum" if needs_quorum and not quorate else None
 
         def faults() -> list[str]:
-            found = [f"{host.name} has the members {members} and {'' if quorate else 'no '}quorum."
-                     for host, (members, quorate) in zip(waiting, call_all(waiting, "status"))
-                     if (needs_quorum and not quorate) or not set(hosts) <= set(members) <= listed]
+            found = [f"corosync on {host.name} {text}."
+                     for host, state in zip(waiting, call_all(waiting, "status"))
+                     if (text := fault(*state))]
             return found and [*found, "'journalctl -u corosync' shows the reason."]
 
         until(MEMBERS_PATIENCE_S, "The cluster has not formed", faults)

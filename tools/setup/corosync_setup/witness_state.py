@@ -4,9 +4,9 @@
 from __future__ import annotations
 
 import re
-import time
 from typing import NamedTuple
 
+from .common.waiting import Overdue, until
 from .fallback import WITNESS_NODES_MAX
 from .host import Host, call_all
 from .settings import Settings
@@ -52,7 +52,7 @@ class WitnessState(NamedTuple):
         if self.heirs and number not in self.heirs:
             return (f"it belongs to {'the nodes' if len(self.heirs) > 1 else 'node'} "
                     + " ".join(map(str, sorted(self.heirs)))
-                    + ", which went on alone or stopped later")
+                    + ", which continued alone or stopped later")
         return "it has not recorded the members yet"
 
 
@@ -68,17 +68,21 @@ def faults(hosts: dict[int, Host]) -> list[str]:
 
 def _claim_obstacle(host: Host, number: int, place: int) -> str | None:
     """The number of a claim tells the place of its writer among the nodes."""
-    first = state = states([host])[0]
-    end = time.monotonic() + TRIAL_S
-    while not state.obstacle(number) and state.claim_ms is not None:
-        if state.number > first.number and state.number % WITNESS_NODES_MAX == place:
-            return None
-        if time.monotonic() > end:
-            return f"it has not taken a claim in {TRIAL_S} s"
+    seen: list[WitnessState] = []
+
+    def faults() -> list[str]:
+        seen.append(state := states([host])[0])
+        has_claimed = state.number > seen[0].number and state.number % WITNESS_NODES_MAX == place
+        if has_claimed or state.obstacle(number) or state.claim_ms is None:
+            return []
         host.call("witness_claim")
-        time.sleep(0.2)
-        state = states([host])[0]
-    return state.obstacle(number)
+        return [f"The witness has not taken a claim from {host.name}."]
+
+    try:
+        until(TRIAL_S, "The test of the witness has not ended", faults)
+    except Overdue:
+        return f"it has not taken a claim in {TRIAL_S} s"
+    return seen[-1].obstacle(number)
 
 
 def trial(file: Settings, half: dict[int, Host]) -> list[str]:

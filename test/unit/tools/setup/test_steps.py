@@ -3,6 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 """Only the steps of corosync-setup touch a daemon, and only after the plan has judged them."""
 import ast
+import itertools
 import json
 import re
 import sys
@@ -15,7 +16,8 @@ sys.dont_write_bytecode = True
 PACKAGE = Path(__file__).resolve().parents[4] / "tools/setup/corosync_setup"
 sys.path.insert(0, str(PACKAGE.parent))
 from corosync_setup import Failure, main  # noqa: E402
-from corosync_setup.agent import versions  # noqa: E402
+from corosync_setup.agent import obstacles, units, versions  # noqa: E402
+from corosync_setup.commands import restart  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.common.fencing import Fencing  # noqa: E402
 from corosync_setup.forecast import Forecast  # noqa: E402
@@ -29,6 +31,7 @@ from corosync_setup.steps import plan as steps  # noqa: E402
 from corosync_setup.steps.join import Join, renaming_check  # noqa: E402
 from corosync_setup.steps.leave import Leave  # noqa: E402
 from corosync_setup.steps.load import Load  # noqa: E402
+from corosync_setup.steps.restart import Restart  # noqa: E402
 
 REQUESTS = {"service", "start", "restart", "reload"}
 QUERIES = {"show", "is-active", "is-enabled"}
@@ -91,11 +94,31 @@ class Versions(unittest.TestCase):
             self.assertEqual(self.too_old(None, version), f"has corosync {number} installed")
 
 
+class UnitNames(unittest.TestCase):
+    def test_a_quoted_name_is_read_as_systemd_means_it(self):
+        name = r"app@eu\x2dwest.service"
+
+        def systemctl(*words):
+            if "--value" not in words:
+                return "\n\n".join(f"Id={each}\nActiveState=active" for each in
+                                   words[words.index("--") + 1:])
+            return f"pacemaker.service {spelling}\n" * words[-1].startswith("corosync")
+
+        # Older versions of systemd quote nothing.
+        for spelling in r'"app@eu\\x2dwest.service"', name:
+            with patch.object(units, "must", systemctl), patch.object(
+                    obstacles, "command", lambda *words: MagicMock(stdout=systemctl(*words))):
+                self.assertEqual([*units._units()], ["corosync", "pacemaker", name[:-8]])
+                self.assertIn(name, units.related("WantedBy"))
+                self.assertEqual(obstacles.show("corosync", "BoundBy"), ["pacemaker.service", name])
+
+
 class Structure(unittest.TestCase):
     def test_only_steps_send_requests_to_stop_start_or_reload(self):
         self.assertEqual({name for name, tree in modules().items()
                           if any(map(sends_request, ast.walk(tree)))},
-                         {"steps.leave", "steps.join", "steps.restart", "steps.load"})
+                         {"steps.leave", "steps.join", "steps.restart", "steps.load",
+                          "steps.final_leave"})
 
     def test_no_other_request_does_that(self):
         nodes = [node for tree in modules().values() for node in ast.walk(tree)]
@@ -129,11 +152,12 @@ def picture(*members, answers=None):
 
 def orders(host):
     return [call.args for call in host.send.call_args_list
-            if call.args not in (("pacemaker_state",), ("drbd",))]
+            if call.args != ("pacemaker_state",)]
 
 
 @patch.multiple(steps, RECOVERY_S=0, CURRENT_S=0)
 @patch("builtins.print", MagicMock())
+@patch("corosync_setup.services.drbd.leave_dangers", lambda *hosts: [])
 class Plans(unittest.TestCase):
     def plan(self, present, *accepted):
         self.hosts = {n: MagicMock(active=n in present.members)
@@ -249,6 +273,33 @@ class Plans(unittest.TestCase):
                 join.check(plan, state)
             self.assertEqual([warning in call.args[0] for call in said.mock_calls],
                              [True] * bool(warning))
+
+    def test_sbd_does_not_matter_to_the_restart_of_a_node_without_pacemaker(self):
+        for runs, is_enabled in itertools.product((False, True), repeat=2):
+            state = replace(picture(1, 2, 3).changed([1], sbd="absent", manages=runs), wait_ms=9000)
+            plan = self.plan(state)
+            found, plan.workload.restart_dangers.return_value = plan.cluster.found[1], []
+            found.fencing.return_value = Fencing(True, is_enabled, runs, configured=True)
+            checks = [each.check for each in Restart(plan, 1, self.hosts[1]).dangers(plan, state)]
+            self.assertEqual(Check.SBD_START in checks, runs or is_enabled)
+
+    def test_a_roll_takes_absent_nodes_first_and_promoted_resources_last(self):
+        for members, places, order in (
+                ((1, 2, 3), [{}] * 3, [1, 2, 3]), ((1, 2), [{1: (0, 1)}] * 3, [3, 2, 1]),
+                ((1, 2, 3), [{1: (1, 0), 2: (0, 5)}] * 3, [3, 2, 1]),
+                ((1, 2, 3), [{1: (1, 0)}, {3: (1, 0)}, {}], [2, 1, 3])):
+            plan, done = self.plan(picture(*members)), []
+            plan.check, plan.do = MagicMock(), lambda step: done.append(step.number)
+            plan.workload.switchovers = lambda number: places[len(done)].get(number, (0, 0))
+            with patch.object(restart, "Plan", return_value=plan):
+                restart.roll(plan.cluster, plan.run, self.hosts, list)
+            self.assertEqual(done, order)
+
+    def test_the_plan_notes_what_it_has_announced(self):
+        plan = self.plan(picture(1, 2, 3))
+        plan.workload.leave_dangers.return_value = [Danger("only instance web", "Why.", None)]
+        plan.check(Leave({2: self.hosts[2]}))
+        self.assertEqual(plan.run.announced, {"only instance web"})
 
     def test_a_node_that_returns_is_not_removed_unchecked(self):
         plan, load = self.plan(picture(1, 2)), Load({}, leavers=[3])

@@ -112,13 +112,14 @@ class Case(unittest.TestCase):
                          for each in self.begin(before, count).leave_dangers(leaving, kind))
 
     def waits(self, seconds: int, before: Any, script: dict[int, Any], failure: str = "",
-              is_whole: bool = True) -> None:
+              is_whole: bool = True, announced: str = "") -> None:
         """The script has the state from each second on."""
         workload = self.begin(before, 2)
         self.script = {at: self.state(each) for at, each in script.items()}
-        said = ""
+        said, run = "", Run(False)
+        run.announced.add(announced)
         try:
-            workload.recovery_await(Run(False), self.members, is_whole)
+            workload.recovery_await(run, self.members, is_whole)
         except Failure as error:
             said = str(error)
         self.assertRegex(said, failure or "^$")
@@ -171,10 +172,29 @@ class Pacemaker21(Case):
                       HEALTHY.replace('"n1" id="1" cached', '"n2" id="2" cached', 1)):
             self.waits(0, HEALTHY, {0: state})
 
-    def test_a_stop_warns_only_of_what_runs_nowhere(self) -> None:
-        self.waits(0, HEALTHY, {0: FAILED.replace('"Started"', '"Stopped"')}, is_whole=False)
+    def test_a_stop_fails_for_an_outage_that_it_has_not_announced(self) -> None:
+        down = {0: FAILED.replace('"Started"', '"Stopped"')}
+        for kind in "", "last instance db", "failed instance place":
+            self.waits(2, HEALTHY, down, "^[^\n]*\nThe resource place .* no node.$", False, kind)
+        for kind in "only instance place", "last instance place", "no place", "no quorum":
+            self.waits(0, HEALTHY, down, "", False, kind)
         self.assertEqual(re.findall(r"Warning: The resource (\w+)", self.output.getvalue()),
-                         ["place"])
+                         ["place"] * 4)
+
+    def test_a_stop_waits_for_the_promotion(self) -> None:
+        self.waits(20, HEALTHY, {0: NOT_PROMOTED, 20: HEALTHY}, is_whole=False)
+        self.waits(300, HEALTHY, {0: NOT_PROMOTED}, "db .* promoted on no node", is_whole=False)
+        self.waits(0, HEALTHY, {0: NOT_PROMOTED}, "", False, "only instance db")
+
+    def test_a_fence_device_is_no_service(self) -> None:
+        device = HEALTHY.replace("ocf:test:place", "stonith:fence_switch")
+        self.waits(0, device, {0: device.replace('"Started"', '"Stopped"')}, is_whole=False)
+        self.assertEqual(self.begin(device, 2).switchovers(1), (1, 0))
+
+    def test_promoted_and_single_resources_are_counted(self) -> None:
+        for state, counts in (HEALTHY, (1, 1)), (NOT_PROMOTED, (0, 1)):
+            workload = self.begin(state, 2)
+            self.assertEqual([*map(workload.switchovers, (1, 2))], [counts, (0, 0)])
 
     def test_a_stop_does_not_lower_what_the_return_must_reach(self) -> None:
         workload = self.begin(HEALTHY, 2)
@@ -434,6 +454,14 @@ class Waits(Case):
         run.managers.add(self.members[1])
         with self.assertRaisesRegex(Failure, "Pacemaker has ended on n1"):
             Workload(self.members).recovery_await(run, self.members, False)
+
+    def test_a_slow_stop_names_the_node_and_the_resource(self) -> None:
+        busy = HEALTHY.replace('role="Started"', 'role="Stopping" pending="Stopping"')
+        host = self.follow({0: {"units": {"n1": "deactivating"}, "resources": busy}, 50: {}})
+        pacemaker.stops_await(Run(False), [host])
+        self.assertEqual(re.findall("Still waiting. (.*)", self.output.getvalue()),
+                         ["Pacemaker is stopping on n1. Pacemaker is stopping place on n1."])
+        self.assertLessEqual(self.requests.count("pacemaker_status"), 5)
 
     def test_a_pacemaker_that_has_just_started_is_asked_again(self) -> None:
         starting = {"error": "Could not connect to controller"}

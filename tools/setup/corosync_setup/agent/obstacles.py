@@ -10,6 +10,7 @@ from typing import Iterator
 from ..common.fencing import TRUE, time_ms
 from ..common.programs import command
 from .fencing import SBD_FILES, sbd_values
+from .units import words
 
 
 def read(path: Path) -> str:
@@ -20,7 +21,7 @@ def read(path: Path) -> str:
 
 
 def show(unit: str, *keys: str) -> list[str]:
-    return command("systemctl", "show", "--value", "-p", ",".join(keys), "--", unit).stdout.split()
+    return words(command("systemctl", "show", "--value", "-p", ",".join(keys), "--", unit).stdout)
 
 
 def _is_disarmed() -> bool:
@@ -53,13 +54,13 @@ def _delays(root: Path) -> Iterator[str]:
 
 def of_node(root: Path) -> Iterator[str]:
     for delay in _delays(root):
-        yield (f"The start is delayed by {delay}, so nothing would watch the resources for long. "
-               "Remove that until the switch has ended.")
+        yield (f"The start is delayed by {delay}, so Pacemaker would not monitor the resources "
+               "for a long time. Remove that delay until the switch is complete.")
     if mounts := re.findall(r"^\S+ (\S+) gfs2 ", read(root / "proc/mounts"), re.M):
-        yield (f"GFS2 is mounted on {', '.join(mounts)}, and its locks do not survive the end of "
+        yield (f"GFS2 is mounted on {', '.join(mounts)}, and its locks do not survive a stop of "
                "the daemon. Unmount it and stop dlm on all nodes first.")
     elif spaces := sorted(path.name for path in root.glob("sys/kernel/dlm/*")):
-        yield (f"dlm has the lockspaces {', '.join(spaces)}, which do not survive the end of the "
+        yield (f"dlm has the lockspaces {', '.join(spaces)}, which do not survive a stop of the "
                "daemon. Stop their users and dlm on all nodes first.")
     if _is_armed(root):
         yield ("Proxmox's HA is armed, and its watchdog would reset the node. First run "

@@ -3,28 +3,44 @@
 """Queries and starts corosync's systemd unit, and the units that depend on it."""
 import re
 from pathlib import Path
+from typing import Collection
 
 from ..common.programs import must
 from .core import Agent, Requests
 
-
-def _units() -> dict[str, dict[str, str]]:
-    """Returns the state of corosync, and of the services that restart with it."""
-    others = must("systemctl", "show", "--value", "--property=RequiredBy,BoundBy,ConsistsOf",
-                  "corosync").split()
-    shown = must("systemctl", "show", "--property=Id,ActiveState,Job", "--", "corosync", *others)
-    units = [dict(re.findall(r"(\w+)=(.*)", part)) for part in shown.split("\n\n")]
-    return {unit["Id"].removesuffix(".service"): unit for unit in units}
+STOP_WITH = "RequiredBy,BoundBy,ConsistsOf"
 
 
-def _related(relations: str) -> set[str]:
-    """Returns the services that have one of these relations to corosync, also indirectly."""
+def words(shown: str) -> list[str]:
+    """Splits values of `systemctl show`, which quotes a name that has a backslash."""
+    return [re.sub(r"\\(.)", r"\1", word[1:-1]) if re.fullmatch(r'".+"', word) else word
+            for word in shown.split()]
+
+
+def properties(names: Collection[str], keys: str) -> list[dict[str, str]]:
+    """Returns the Id and these properties of each unit."""
+    if not names:
+        return []
+    shown = must("systemctl", "show", f"--property=Id,{keys}", "--", *names)
+    return [dict(re.findall(r"(\w+)=(.*)", part)) for part in shown.split("\n\n")]
+
+
+def _units(names: Collection[str] = ()) -> dict[str, dict[str, str]]:
+    """Returns the state of these units, or of corosync and the services that restart with it."""
+    names = names or ["corosync", *words(
+        must("systemctl", "show", "--value", f"--property={STOP_WITH}", "corosync"))]
+    return {unit["Id"].removesuffix(".service"): unit
+            for unit in properties(names, "ActiveState,Job")}
+
+
+def related(relations: str, unit: str = "corosync.service") -> set[str]:
+    """Returns the unit, and the services with one of these relations to it, also indirectly."""
     found: set[str] = set()
-    latest = {"corosync.service"}
+    latest = {unit}
     while latest:
         found |= latest
         names = must("systemctl", "show", "--value", f"--property={relations}", "--", *latest)
-        latest = {name for name in names.split() if name.endswith(".service")} - found
+        latest = {name for name in words(names) if name.endswith(".service")} - found
     return found
 
 
@@ -33,13 +49,8 @@ def _restarters() -> dict[str, str]:
 
     Each has the id of its present run, or nothing if it is between two runs.
     """
-    names = _related("WantedBy,RequiredBy,BoundBy") - _related("RequiredBy,BoundBy,ConsistsOf")
-    if not names:
-        return {}
-    shown = must("systemctl", "show", "--property=Id,ActiveState,Job,Restart,InvocationID", "--",
-                 *sorted(names))
-    units = [dict(re.findall(r"(\w+)=(.*)", part)) for part in shown.split("\n\n")]
-    in_use = [unit for unit in units
+    names = related("WantedBy,RequiredBy,BoundBy") - related(STOP_WITH)
+    in_use = [unit for unit in properties(sorted(names), "ActiveState,Job,Restart,InvocationID")
               if unit.get("Job") or unit["ActiveState"] not in ("inactive", "failed")]
     return {unit["Id"]: unit["InvocationID"] if unit["ActiveState"] == "active" else ""
             for unit in in_use if unit["Restart"] != "no"}

@@ -21,14 +21,14 @@ def _resumable(options: Options, command: str) -> Iterator[None]:
     try:
         yield
     except Failure as error:
-        raise Failure(f"{error}\nTo go on when that is resolved, run: "
+        raise Failure(f"{error}\nTo continue when that is resolved, run: "
                       + options.line(command, *options.nodes)) from None
 
 
 def stop(options: Options, run: Run) -> str:
     cluster = Cluster(options).connect()
     chosen, plan = cluster.named(), Plan(cluster, run)
-    say("Step: check that the others can go on.")
+    say("Step: check that the cluster can run without these nodes.")
     staying = {n: host for n, host in plan.members(plan.present).items() if n not in chosen}
     ends_all = plan.present.has_quorum and chosen.keys() >= set(plan.present.members)
     steps = [Leave({number: host}, is_judged=not ends_all) for number, host in chosen.items()]

@@ -99,7 +99,7 @@ def start(run: Run, hosts: list[Host], running: Container[Host]) -> None:
 def votes_await(run: Run, hosts: list[Host]) -> None:
     hosts = run.step("wait for the vote of the device", hosts)
     until(VOTE_PATIENCE_S, "The device has not voted", lambda: [
-        f"'journalctl -u {QDEVICE}' on {host.name} shows the reason."
+        f"The quorum device does not vote on {host.name}. See 'journalctl -u {QDEVICE}' there."
         for host in having(hosts, "votes", False)])
 
 

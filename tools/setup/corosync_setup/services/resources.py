@@ -28,6 +28,12 @@ def second_copy(unmanaged: list[str], node: str) -> str:
             "start a second copy.")
 
 
+def is_announced(name: str, kinds: Collection[str]) -> bool:
+    """Whether one of these kinds of dangers says that the resource stops or loses its role."""
+    return any(kind in kinds for kind in (f"only instance {name}", f"last instance {name}",
+                                          f"no start {name}", "no place", "no quorum"))
+
+
 class Resources(Status):
     """Judges that status."""
 
@@ -105,7 +111,7 @@ class Resources(Status):
         waiting = self.pending - self.probed - leaving
         for name, resource in self.all.items():
             is_affected = resource.is_managed and not leaving.isdisjoint(resource.running)
-            needs_start = kind == "restart" or leaving.issuperset(resource.running)
+            needs_start = kind in ("restart", "reboot") or leaving.issuperset(resource.running)
             if waiting and is_affected and needs_start and not resource.is_fence_device:
                 yield Danger(f"no start {name}", f"The resource {name} would stop, and might not "
                              f"start again. {_pending_advice(waiting)}", Check.PENDING_NODE)
@@ -113,7 +119,7 @@ class Resources(Status):
     def _stuck_danger(self, name: str, nodes: set[str]) -> Danger:
         unmanaged = sorted({each for each, _ in self._unmanaged})
         return Danger(f"blocked stop {name}", f"Pacemaker could not stop on {listed(nodes)}, "
-                      f"because {name} would go on running there. "
+                      f"because {name} would keep running there. "
                       + f"Pacemaker does not manage {', '.join(unmanaged)} now. " * bool(unmanaged)
                       + "'crm_mon -1rf' shows the resources that are blocked or unmanaged.",
                       Check.BLOCKED_STOP)
@@ -193,6 +199,28 @@ class Resources(Status):
             elif name in found and not new.is_managed:
                 found[name] += " Pacemaker does not manage it now."
         return {name: f"The resource {name} {text}" for name, text in found.items()}
+
+    def outages(self, before: Resources) -> dict[str, str]:
+        """Describes each resource that no longer runs anywhere, or is promoted nowhere."""
+        return {name: text for name, text in self.unrecovered(before).items()
+                if not self.all[name].running or self.lacks_promotion(name, before)}
+
+    def lacks_promotion(self, name: str, before: Resources) -> bool:
+        new = self._find(name)
+        return bool(before.all[name].promoted and new.may_promote and not new.promoted)
+
+    def may_be_promoted(self, name: str) -> bool:
+        """An agent may set its score only at a later monitor, while Pacemaker is idle."""
+        new = self._find(name)
+        return bool(set(new.running) - new.failed)
+
+    def switchovers(self, number: int) -> tuple[int, int]:
+        """Counts the promoted and the single resources that would have to leave this node."""
+        node = self.names.get(str(number))
+        managed = [each for each in self.all.values()
+                   if each.is_managed and not each.is_fence_device]
+        return (sum(node in each.promoted for each in managed),
+                sum(each.configured == 1 and node in each.running for each in managed))
 
     def _is_hopeless(self, new: Resource, old: Resource) -> bool:
         has_failed = new.blocked - old.blocked or new.failed.intersection(old.running)

@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The state of corosync's systemd unit, and of the units that depend on it."""
+import shlex
 from contextlib import contextmanager
-from typing import Iterable, Iterator
+from typing import Collection, Iterable, Iterator
 
 from .. import Failure
+from ..common.waiting import Delay, wait
 from ..host import Host, Unreachable
 from ..run import say
+from . import pacemaker
 
+ENDED_S = 60        # a unit that has exited may be started again
 REMEDY = "Stop such a unit first, or replace its Wants= with Requires=corosync.service."
 # pmxcfs reconnects, so its unit does not restart when the daemon stops.
 RECONNECTING = {"pve-cluster.service"}
@@ -16,6 +20,29 @@ RECONNECTING = {"pve-cluster.service"}
 def active(host: Host) -> list[str]:
     units = host.call("restart_units")
     return [name for name in units if units[name]["ActiveState"] == "active"]
+
+
+def running_await(what: str, host: Host, names: Collection[str]) -> None:
+    """Waits until systemd has completed the jobs of these units, and they are active."""
+    def look() -> Delay:
+        units = host.call("restart_units", [*names])
+        if busy := {name: unit["ActiveState"] for name, unit in units.items() if unit["Job"]}:
+            is_stopping = busy.get("pacemaker") == "deactivating"
+            if is_stopping and (why := pacemaker.stop_obstacle(host)):
+                raise Failure(why)
+            # A unit with a job and another state only waits for one of these.
+            working = {name: state for name, state in busy.items() if state.endswith("ing")}
+            return Delay(pacemaker.STOP_PATIENCE_S, [
+                f"{name} is {'stopping' if state == 'deactivating' else 'starting'} on {host.name}."
+                for name, state in (working or busy).items()],
+                lambda: pacemaker.actions([host] * is_stopping))
+        missing = [name for name, unit in units.items() if unit["ActiveState"] != "active"]
+        if missing and (why := pacemaker.start_obstacle(host)):
+            raise Failure(why)
+        return Delay(ENDED_S, [f"{name} does not run on {host.name}. For the reason, run there: "
+                               + shlex.join(["journalctl", "-u", name]) for name in missing])
+
+    wait(what, look)
 
 
 def restarters_warn(hosts: Iterable[Host]) -> list[Host]:

@@ -16,7 +16,7 @@ from ..judge import Danger
 from ..run import Run, say
 from . import pacemaker
 from .replicas import Group
-from .resources import Resources, reasons_advice
+from .resources import Resources, is_announced, reasons_advice
 
 WORK_S = pacemaker.STOP_PATIENCE_S      # a resource is starting, or a replica fetches the state
 PROGRAM_S = 60      # a replica reconnects, or its program starts again
@@ -123,7 +123,7 @@ class Workload:
 
     def leave_dangers(self, leaving: Collection[int], kind: str) -> list[Danger]:
         """Returns the new dangers if these nodes are away at the same time."""
-        assert kind in ("restart", "stop", "remove")
+        assert kind in ("restart", "reboot", "stop", "remove")
         if time.monotonic() - self.observed_at > CURRENT_S:
             self._observe()
         found = list(self.unchecked)
@@ -140,6 +140,9 @@ class Workload:
                 found.append(danger)
         return found
 
+    def switchovers(self, number: int) -> tuple[int, int]:
+        return self.resources.switchovers(number) if self.resources else (0, 0)
+
     def settle(self, run: Run) -> None:
         """Lets Pacemaker finish what it began before the command, and expects the result."""
         self.expected_resources = None
@@ -150,6 +153,7 @@ class Workload:
         """Waits for Pacemaker on the members where it runs, or where the command has started it.
 
         With `is_whole`, all nodes are back, and everything that ran before must run again.
+        Otherwise each resource must still run somewhere, unless the command has announced its stop.
         """
         hosts = list(members.values())
         managers = run.managers.union(pacemaker.running(hosts))
@@ -157,15 +161,15 @@ class Workload:
             with _recovering():
                 pacemaker.rest_await(
                     "Pacemaker's resources have not recovered", hosts, run.managers,
-                    lambda coordinator: self._resources_look(members, coordinator, is_whole))
+                    lambda coordinator: self._resources_look(run, members, coordinator, is_whole))
         self.members.update(members)
         if is_whole and any(group.ready for group in self.expected_groups.values()):
             if run.step("wait until the replicas are ready", hosts):
                 with _recovering():
                     wait("The replicas have not recovered", lambda: self._groups_look(members))
 
-    def _resources_look(self, members: Mapping[int, Host], coordinator: Host, is_whole: bool
-                        ) -> Delay:
+    def _resources_look(self, run: Run, members: Mapping[int, Host], coordinator: Host,
+                        is_whole: bool) -> Delay:
         now = pacemaker.status(coordinator)
         offline = [host for number, host in members.items() if not now.is_online(number)]
         if unseen := pacemaker.running(offline):
@@ -173,15 +177,19 @@ class Workload:
                          [f"Pacemaker does not list {host.name} as online." for host in unseen])
         # A node may have joined between the two questions.
         if not pacemaker.is_idle(coordinator):
-            return Delay(pacemaker.PATIENCE_S, ["Pacemaker has begun another transition."])
+            return Delay(pacemaker.PATIENCE_S, [f"Pacemaker on {coordinator.name} is busy again."])
         before = self.expected_resources or now
         missing = now.unrecovered(before)
         if missing and is_whole:
             return Delay(GIVEN_UP_S if now.has_given_up(before) else pacemaker.PATIENCE_S,
                          list(missing.values()))
-        for name, text in missing.items():
-            if not now.all[name].running:
-                say(f"Warning: {text}")
+        outages = now.outages(before)
+        if down := [name for name in outages if not is_announced(name, run.announced)
+                    and now.all[name].is_managed and not now.all[name].is_fence_device]:
+            return Delay(pacemaker.PATIENCE_S if any(map(now.may_be_promoted, down))
+                         else GIVEN_UP_S, [outages[name] for name in down])
+        for text in outages.values():
+            say(f"Warning: {text}")
         self.resources, self.observer = now, coordinator
         if is_whole:
             self.expected_resources = now

@@ -32,7 +32,7 @@ def start_all(plan: Plan) -> str:
 
 
 def _unloaded(file: Settings, loaded: Settings, nodes: Collection[int]) -> str | None:
-    """Names a difference that keeps these two nodes apart, if the first one starts."""
+    """Names a difference that separates these two nodes, if the first one starts."""
     common = [end for end in file.ends.keys() & loaded.ends.keys() if end[0] in nodes]
     if file.has_list and {node for node, _ in common} != set(nodes):
         return "node list"
@@ -233,8 +233,9 @@ class Join(Step):
             with plan.options.checking(Check.OUTDATED_DAEMON):
                 if plan.cluster.found[number].pending():
                     name = self.hosts[number].name
-                    raise Failure(f"{name} runs outside the cluster, with other settings than "
-                                  f"its file. Run: {plan.cluster.options.line('restart', name)}")
+                    raise Failure(f"corosync on {name} runs outside the cluster, with other "
+                                  "settings than its file has. Run: "
+                                  + plan.cluster.options.line("restart", name))
         equal_check([self.files[number] for number in joining], Settings.start_difference)
         if joining or any(not before.machines[number].manages for number in self.managers):
             # A reload may have passed a new name to the daemons, but never to Pacemaker.

@@ -31,7 +31,7 @@ GRACE_S = 10        # the time for Ctrl-C after a warning that a resource will s
 
 def _grace_give() -> None:
     try:
-        say(f"Note: The command goes on in {GRACE_S} s. Press Ctrl-C to cancel it.")
+        say(f"Note: The command continues in {GRACE_S} s. Press Ctrl-C to cancel it.")
         time.sleep(GRACE_S)
     except KeyboardInterrupt:
         raise Failure("The command was interrupted. Nothing was changed.") from None
@@ -97,7 +97,7 @@ class Plan:
             return
         self.has_rested = True
         try:
-            has_waited = pacemaker.rest_await("Pacemaker has not come to rest",
+            has_waited = pacemaker.rest_await("Pacemaker has not become idle",
                                               list(members.values()), awaits_fences=False)
         except Overdue as error:
             raise Refusal(check, f"{error}\nNothing was changed. Run the same command again when "
@@ -123,6 +123,8 @@ class Plan:
         if len(pictures) == 1:
             return
         stops_resources = dangers_check(self.state, pictures[1:], self.options, dangers)
+        new, left = weigh(self.state, pictures[1:])
+        self.run.announced.update(each.kind for each in [*dangers, *new, *left])
         has_terminal = os.isatty(0) and os.isatty(1)
         if stops_resources and has_terminal and not self.run.dry:
             _grace_give()

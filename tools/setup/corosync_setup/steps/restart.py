@@ -7,24 +7,25 @@ node comes back whatever happens to the command.
 """
 from .. import Failure
 from ..common.checks import Check
-from ..common.waiting import until
 from ..host import Host, Unreachable
 from ..judge import Danger, Picture
-from ..services import drbd, pacemaker, units
-from .join import Join
+from ..services import drbd, units
+from .join import Join, is_enabled
 from .leave import MAYBE_FENCED, Leave
-from .plan import RECOVERY_S, Plan
+from .plan import Plan
 
 
 def quitting_text(host: Host, program: str) -> str:
-    return (f"{program} on {host.name} has SAM's policy QUORUM_QUIT, so it ends with the daemon. "
-            "Stop it first, or start it again afterwards.")
+    return (f"{program} on {host.name} has SAM's policy QUORUM_QUIT, so it exits when the daemon "
+            "stops. Stop it first, or start it again afterwards.")
 
 
 class Restart(Join):
     def __init__(self, plan: Plan, number: int, host: Host) -> None:
         super().__init__(plan, {number: host})
-        self.host, self.starting = host, self.hosts
+        self.number, self.host, self.starting = number, host, self.hosts
+        if not (plan.state.machines[number].manages or is_enabled(plan, number)):
+            self.managers = []
         self.leave = Leave(self.hosts)
         self.leave.kind = "restart"
 
@@ -34,7 +35,8 @@ class Restart(Join):
 
     def check(self, plan: Plan, before: Picture) -> None:
         if not self.host.active:
-            raise Failure(f"The daemon of {self.host.name} is not an active service of systemd.")
+            raise Failure(f"corosync.service is not active on {self.host.name}, so systemd cannot "
+                          "restart its daemon.")
         super().check(plan, self.pictures(before)[0])
         self.leave.check(plan, before)
 
@@ -44,8 +46,7 @@ class Restart(Join):
                              *(each.name for each in after.unlisted if after.fences)])
         is_alone = {n for n in plan.members(after) if after.machines[n].manages} == {*self.hosts}
         found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
-        for number in self.hosts:
-            found += plan.workload.restart_dangers(number)
+        found += plan.workload.restart_dangers(self.number)
         found += [Danger("quitting program", quitting_text(self.host, program),
                          Check.QUITTING_PROGRAM) for program in self.host.call("clients_quitting")]
         if missing and is_alone:
@@ -57,28 +58,12 @@ class Restart(Join):
         assert self in plan.confirmed
         host, active = self.host, units.active(self.host)
         has_pacemaker = "pacemaker" in active
-
-        def jobs() -> list[str]:
-            busy = {name: unit["ActiveState"] for name, unit in host.call("restart_units").items()
-                    if name in active and unit["Job"]}
-            if busy.get("pacemaker") == "deactivating" and (why := pacemaker.stop_obstacle(host)):
-                raise Failure(why)
-            return [f"{name} is {state}." for name, state in busy.items()]
-
-        def stopped() -> list[str]:
-            missing = set(active) - set(units.active(host))
-            if missing and (why := pacemaker.start_obstacle(host)):
-                raise Failure(why)
-            return [f"'journalctl -u {name}' there shows why that service does not run."
-                    for name in missing]
-
         plan.run.do(f"restart {', '.join(active)}", [host], ("restart",))
         plan.run.managers.update([host] * has_pacemaker)
         try:
-            until(pacemaker.STOP_PATIENCE_S, f"{host.name} has not restarted", jobs)
+            units.running_await(f"{host.name} has not restarted", host, active)
         except Unreachable as error:
             raise Failure("\n".join([str(error), *[MAYBE_FENCED] * has_pacemaker])) from None
-        until(RECOVERY_S, f"{host.name} has not come back", stopped)
 
     def verify(self, plan: Plan) -> None:
         self._members_await(plan, plan.state.has_quorum)
