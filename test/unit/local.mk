@@ -340,6 +340,7 @@ unit_scripts += test/unit/tools/setup/test_advice.py test/unit/tools/setup/test_
 	test/unit/tools/setup/test_files.py test/unit/tools/setup/test_judge.py \
 	test/unit/tools/setup/test_layout.py test/unit/tools/setup/test_members.py \
 	test/unit/tools/setup/test_messages.py test/unit/tools/setup/test_past.py \
+	test/unit/tools/setup/test_reboot.py \
 	test/unit/tools/setup/test_rollback.py test/unit/tools/setup/test_status.py \
 	test/unit/tools/setup/test_steps.py test/unit/tools/setup/test_time.py \
 	test/unit/tools/setup/test_uidgid.py test/unit/tools/setup/test_witness.py \

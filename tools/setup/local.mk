@@ -28,6 +28,7 @@ dist_setupmodules_DATA = \
 	tools/setup/corosync_setup/paths.py \
 	tools/setup/corosync_setup/picture.py \
 	tools/setup/corosync_setup/reach.py \
+	tools/setup/corosync_setup/reboot_journal.py \
 	tools/setup/corosync_setup/rules.py \
 	tools/setup/corosync_setup/run.py \
 	tools/setup/corosync_setup/settings.py \
@@ -57,6 +58,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/past.py \
 	tools/setup/corosync_setup/agent/probes.py \
 	tools/setup/corosync_setup/agent/qdevice.py \
+	tools/setup/corosync_setup/agent/reboot.py \
 	tools/setup/corosync_setup/agent/remarks.py \
 	tools/setup/corosync_setup/agent/replica_users.py \
 	tools/setup/corosync_setup/agent/replicas.py \
@@ -81,8 +83,10 @@ dist_setupcommands_DATA = \
 	tools/setup/corosync_setup/commands/dissolve.py \
 	tools/setup/corosync_setup/commands/members.py \
 	tools/setup/corosync_setup/commands/newcomer.py \
+	tools/setup/corosync_setup/commands/reboot.py \
 	tools/setup/corosync_setup/commands/removal.py \
 	tools/setup/corosync_setup/commands/restart.py \
+	tools/setup/corosync_setup/commands/rolling.py \
 	tools/setup/corosync_setup/commands/service.py \
 	tools/setup/corosync_setup/commands/sync.py \
 	tools/setup/corosync_setup/commands/upgrade.py \
@@ -148,6 +152,7 @@ dist_setupsteps_DATA = \
 	tools/setup/corosync_setup/steps/leave.py \
 	tools/setup/corosync_setup/steps/load.py \
 	tools/setup/corosync_setup/steps/plan.py \
+	tools/setup/corosync_setup/steps/reboot.py \
 	tools/setup/corosync_setup/steps/restart.py \
 	tools/setup/corosync_setup/steps/rollback.py
 

@@ -43,6 +43,8 @@ The modules here connect to the hosts, and make one model of the cluster:
     ids         the highest node id that was ever used
     uidgid      copying uidgid.d
 
+    reboot_journal  the progress of restart --reboot
+
     new_defaults    what upgrade and switch must confirm
 
     witness_state   a daemon's report about its witness

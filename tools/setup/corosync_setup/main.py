@@ -25,7 +25,7 @@ COMMANDS = ["status.command", *(f"commands.{name}" for name in (
 # loads them in this order until it knows a request.
 REQUESTS = [f"agent.{name}" for name in (
     "survey witness units uidgid pacemaker workload drbd qdevice past node_state pacemaker_key "
-    "clients upgrade switch maintenance").split()]
+    "clients upgrade switch maintenance reboot").split()]
 OBJECTS_PER_COLLECTION = 100000     # more than all imports create
 
 

@@ -36,6 +36,12 @@ def name(word: str) -> str:
     return word
 
 
+def seconds(word: str) -> int:
+    if int(word) <= 0:
+        raise ValueError(word)
+    return int(word)
+
+
 def check(word: str) -> Check:
     known = {str(each): each for each in Check if each.is_overridable}
     if word not in known:
@@ -113,7 +119,7 @@ class Commands:
             parser.formatter_class = argparse.RawDescriptionHelpFormatter
             parser.add_argument("--accept", type=check, action="append", dest="accepted",
                                 default=[], metavar="NAME", help="override only this check")
-            parser.add_argument("--force", action="store_true", help="go on in spite of a danger"
+            parser.add_argument("--force", action="store_true", help="continue in spite of a danger"
                                 + f", {force}" * bool(force))
         return parser
 

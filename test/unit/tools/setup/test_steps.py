@@ -48,7 +48,8 @@ def sends_request(node):
             r"(\b|_)(call|call_all|attempt|send|do|append|insert)$", ast.unparse(node.func)):
         return False
     lists = [node.args, *(each.elts for each in node.args if isinstance(each, ast.Tuple))]
-    return any(next(filter(None, constants(each)), None) in REQUESTS for each in lists)
+    return any(next(filter(None, constants(each)), None) in (*REQUESTS, "reboot")
+               for each in lists)
 
 
 def runs_program(node):
@@ -118,7 +119,7 @@ class Structure(unittest.TestCase):
         self.assertEqual({name for name, tree in modules().items()
                           if any(map(sends_request, ast.walk(tree)))},
                          {"steps.leave", "steps.join", "steps.restart", "steps.load",
-                          "steps.final_leave"})
+                          "steps.final_leave", "steps.reboot"})
 
     def test_no_other_request_does_that(self):
         nodes = [node for tree in modules().values() for node in ast.walk(tree)]
@@ -278,7 +279,7 @@ class Plans(unittest.TestCase):
         for runs, is_enabled in itertools.product((False, True), repeat=2):
             state = replace(picture(1, 2, 3).changed([1], sbd="absent", manages=runs), wait_ms=9000)
             plan = self.plan(state)
-            found, plan.workload.restart_dangers.return_value = plan.cluster.found[1], []
+            found = plan.cluster.found[1]
             found.fencing.return_value = Fencing(True, is_enabled, runs, configured=True)
             checks = [each.check for each in Restart(plan, 1, self.hosts[1]).dangers(plan, state)]
             self.assertEqual(Check.SBD_START in checks, runs or is_enabled)

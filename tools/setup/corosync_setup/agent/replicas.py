@@ -11,6 +11,8 @@ from typing import Any, Iterator
 from ..common.constants import REPLICA_TOOL
 from ..common.programs import command, must
 
+PROC = Path("/proc")
+
 
 def survey() -> Any:
     """Returns the replica groups that corosync-replicatool reports.
@@ -22,12 +24,26 @@ def survey() -> Any:
     return json.loads(must(REPLICA_TOOL, "status", "--json", "--timeout=5"))["groups"]
 
 
-def _units(pid: int) -> Iterator[str]:
+def _files(pid: int, *names: str) -> Iterator[list[str]]:
     """Groups know a process in a container by its own pid, so several may match."""
-    for process in Path("/proc").glob("[0-9]*"):
-        with suppress(FileNotFoundError, ProcessLookupError):
+    for process in PROC.glob("[0-9]*"):
+        with suppress(FileNotFoundError, ProcessLookupError, PermissionError):
             if re.search(rb"^(Pid|NSpid):.*\t%d$" % pid, (process / "status").read_bytes(), re.M):
-                yield from re.findall(r"[^/\n]+\.service", (process / "cgroup").read_text())[-1:]
+                yield [(process / name).read_text(errors="replace") for name in names]
+
+
+def units_of(pid: int) -> list[str]:
+    return [name for cgroup, in _files(pid, "cgroup")
+            for name in re.findall(r"[^/\n]+\.service", cgroup)[-1:]]
+
+
+def is_on_tmpfs(pid: int) -> bool:
+    """Whether a reboot erases a directory of this program.  Each replica maps its lock file."""
+    return any(re.search(rf"^\d+ \d+ {int(major, 16)}:{int(minor, 16)} .* - (tmpfs|ramfs) ",
+                         mounts, re.M)
+               for maps, mounts in _files(pid, "maps", "mountinfo")
+               for major, minor in re.findall(r"^(?:\S+ ){3}(\w+):(\w+) .*/replica\.lock", maps,
+                                              re.M))
 
 
 def _stops_with_daemon(unit: str) -> bool:
@@ -39,4 +55,4 @@ def _stops_with_daemon(unit: str) -> bool:
 
 def ends_with_daemon(pid: int) -> bool:
     """Whether systemd or Pacemaker stops this process when corosync stops."""
-    return any(map(_stops_with_daemon, _units(pid)))
+    return any(map(_stops_with_daemon, units_of(pid)))

@@ -7,6 +7,7 @@ of this cluster, so that a second run can erase what an interrupted one has left
 """
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -15,6 +16,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from .. import Failure
+from ..common import probe
 from ..common.programs import command
 from ..common.witness import KEYS, NOTE_FILE, TOOL, leftover
 from .core import Agent, Requests
@@ -22,6 +24,7 @@ from .files import file_write, text_read
 
 STORAGE_PATIENCE_S = 20
 RELEASE_S = 10
+BY_PATH = Path("/dev/disk/by-path")
 
 
 class Hangs(Failure):
@@ -42,7 +45,7 @@ def _bounded(path: str, *words: str) -> tuple[str, str]:
         text, said = (os.pread(file.fileno(), 65536, 0).decode(errors="replace").strip()
                       for file in (output, errors))
     if status != 0:
-        raise Failure(said or f"{words[0]} has ended with the status {status}.")
+        raise Failure(said or f"{words[0]} has exited with the status {status}.")
     return text, said
 
 
@@ -54,6 +57,33 @@ def _mount(path: str) -> list[str]:
     """Returns the type, the source and the options of the file system that would hold the path."""
     words = "findmnt", "-nro", "FSTYPE,SOURCE,OPTIONS", "-T", os.path.dirname(path)
     return _bounded(path, *words)[0].splitlines()[-1].replace(",", " ").split()
+
+
+def _targets(path: str) -> list[str]:
+    """Returns the iSCSI portals of a device, or of the devices below it, as udev names them."""
+    devices = _bounded(path, "lsblk", "--inverse", "-nrpo", "KNAME", path)[0].split()
+    return [found[1] for link in BY_PATH.glob("*") if os.path.realpath(link) in devices
+            and (found := re.search(r"ip-(.+?):\d+-iscsi-", link.name))]
+
+
+def _mount_servers(path: str) -> list[str]:
+    """NFS and SMB have the option addr.  Other sources look like [USER@]HOST:PATH."""
+    _, source, *options = _mount(path)
+    named = re.match(r"(?:[^@/]*@)?(\[.*?\]|[^:/]+):", source)
+    return [option.removeprefix("addr=") for option in options if option.startswith("addr=")] or (
+        [named[1]] if named else [])
+
+
+def _servers(path: str) -> list[str]:
+    """Returns the addresses of the other machines from which this one gets the storage.
+
+    Storage that fails has none, and is refused by the test of the witness.
+    """
+    with suppress(Failure):
+        names = _targets(path) if path.startswith("/dev/") else _mount_servers(path)
+        return [address for name in names for address in probe.resolve(name.strip("[]"))
+                if not probe.is_own(address)]
+    return []
 
 
 def _is_used(target: str) -> bool:
@@ -114,6 +144,7 @@ def requests(agent: Agent) -> Requests:
     return {"witness_tool": _tool, "witness_release": _release_await, "witness_loose": loose.read,
             "witness_note": loose.note, "witness_create": loose.create,
             "witness_discard": loose.discard, "witness_mount": _mount,
+            "witness_servers": _servers,
             "witness_list": lambda path: bool(_bounded(path, "ls", "-f", os.path.dirname(path))),
             "witness_claim": lambda: command("corosync-cmapctl", "-s", "quorum.renew_witness",
                                              "u32", str(time.time_ns() % 2 ** 32)).returncode,

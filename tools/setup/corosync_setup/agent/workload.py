@@ -25,4 +25,4 @@ def _survey(with_pacemaker: bool) -> dict[str, Any]:
 
 def requests(agent: Agent) -> Requests:
     return {"workload": _survey, "workload_ends_with_daemon": replicas.ends_with_daemon,
-            "workload_forecast": scheduler.forecast}
+            "workload_is_on_tmpfs": replicas.is_on_tmpfs, "workload_forecast": scheduler.forecast}

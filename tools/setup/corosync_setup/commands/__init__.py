@@ -8,6 +8,8 @@
     dissolve   remove --dissolve
     configure  set and link, with consequences for their notes
     service    stop and start
+    reboot     restart --reboot
+    rolling    the order of the nodes in restart and upgrade
 
     device, restart, sync, upgrade, witness: the commands of these names
 """

@@ -1,18 +1,20 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """The command restart."""
-from typing import Callable, TypeVar
+from typing import Callable
 
 from .. import Failure
 from ..cluster import Cluster
 from ..host import Host
-from ..options import Commands, Options
-from ..run import Run, names, reason, say
+from ..options import Commands, Options, seconds
+from ..run import Run, names
 from ..settings import Settings
 from ..steps.plan import Plan
 from ..steps.restart import Restart
+from .reboot import reboot
+from .rolling import rank, steps_roll
 
-Step = TypeVar("Step", bound=Restart)
+REBOOT_S = 600
 
 
 def pending(file: Settings) -> dict[str, str]:
@@ -20,46 +22,20 @@ def pending(file: Settings) -> dict[str, str]:
     return {key: need for key, need in file.remarks.changes.items() if need != "reload"}
 
 
-def _rank(plan: Plan, step: Restart) -> tuple[int, ...]:
-    """An absent node comes first, because the others may need its vote.
-
-    A resource that leaves a late node can move to one that is done, and then stays there.
-    """
-    return step.number in plan.present.members, *plan.workload.switchovers(step.number)
-
-
-def steps_roll(plan: Plan, steps: list[Step], rank: Callable[[Step], tuple[int, ...]],
-               resumption: Callable[[list[str]], str],
-               prepare: Callable[[Host], object] | None = None) -> None:
-    """Does the steps by their rank, which follows the resources.  `resumption` advises the rest."""
-    left = sorted(steps, key=lambda step: step.number in plan.present.members)
-    plan.check(*left)
-    try:
-        plan.workload.settle(plan.run)
-        while left:
-            left.sort(key=rank)
-            if prepare:
-                prepare(left[0].host)
-                plan.workload.recovery_await(plan.run, plan.members(plan.state), is_whole=True)
-            plan.do(left[0])
-            left.pop(0)
-    except (Failure, KeyboardInterrupt) as error:
-        raise Failure(f"{reason(error)}\n{resumption([each.host.name for each in left])}") from None
-
-
 def roll(cluster: Cluster, run: Run, chosen: dict[int, Host],
          resumption: Callable[[list[str]], list[str]],
          prepare: Callable[[Host], object] | None = None) -> None:
     """Restarts these nodes in turn.  `resumption` gives the words that do the named rest."""
     plan = Plan(cluster, run)
-    say("Step: check that the cluster can run without each node, and that the node can rejoin.")
     steps_roll(plan, [Restart(plan, number, host) for number, host in chosen.items()],
-               lambda step: _rank(plan, step),
+               lambda step: rank(plan, step),
                lambda left: "systemd completes a restart that has begun. To continue, run: "
                + cluster.options.line(*resumption(left)), prepare)
 
 
 def restart(options: Options, run: Run) -> str:
+    if options.reboot:
+        return reboot(options, run)
     cluster = Cluster(options).connect()
     running = cluster.running(needs_quorum=False)
     chosen = cluster.named() or running
@@ -72,6 +48,10 @@ def restart(options: Options, run: Run) -> str:
 
 
 def commands_add(commands: Commands) -> None:
-    parser = commands.add("restart", restart, "restart one node after the other",
+    parser = commands.add("restart", restart, "restart or reboot one node after the other",
                           "or of the loss of quorum")
+    parser.add_argument("--reboot", action="store_true",
+                        help="reboot the machines, and this one last")
+    parser.add_argument("--wait", type=seconds, default=REBOOT_S, metavar="SECONDS",
+                        help=f"how long a reboot may take (default: {REBOOT_S})")
     parser.add_argument("nodes", nargs="*", metavar="NODE", help="only these nodes")

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import shlex
-from typing import Any, Collection, Iterable, Mapping
+from typing import Any, Callable, Collection, Iterable, Mapping
 
 from ..common.checks import Check
 from ..common.constants import REPLICA_TOOL
@@ -21,6 +21,7 @@ class Group:
         self.majority: int = report["majority"]
         self.by_nodes: bool = report["by_nodes"]
         self.replicas = [each for each in report["replicas"] if each["node"] in names]
+        self.holders = [each for each in self.replicas if each.get("voting") or each.get("applied")]
         self.voters: list[int] = [each["node"] for each in self.replicas if each.get("voting")]
         self.ready: list[int] = [each["node"] for each in self.replicas
                                  if each["state"] == "READY" and each["voting"]]
@@ -40,9 +41,26 @@ class Group:
 
     def last_copies(self, leaving: Collection[int]) -> list[tuple[int, int]]:
         """Returns the nodes and pids of the replicas, if the state is only in their memory."""
-        holders = [each for each in self.replicas if each.get("voting") or each.get("applied")]
-        has_other_copy = any(each["on_disk"] or each["node"] not in leaving for each in holders)
-        return [] if has_other_copy else [(each["node"], each["pid"]) for each in holders]
+        has_other_copy = any(each["on_disk"] or each["node"] not in leaving
+                             for each in self.holders)
+        return [] if has_other_copy else [(each["node"], each["pid"]) for each in self.holders]
+
+    def reboot_danger(self, leaving: Collection[int], is_on_tmpfs: Callable[[int, int], bool]
+                      ) -> Danger | None:
+        """A replica in memory or on tmpfs returns empty, so a group cannot just wait for it."""
+        lost = [each["node"] for each in self.holders if each["node"] in leaving
+                and (not each["on_disk"] or is_on_tmpfs(each["node"], each["pid"]))]
+        place = f"in memory or on tmpfs on {self._listed(lost)}"
+        if lost and len(lost) == len(self.holders):
+            return self._danger("state", f"would lose its state, which is only {place}. Start a "
+                                "replica on another node first, or save the state for a restore: "
+                                f"{self._line('backup')} FILE", Check.REPLICA_STATE)
+        danger = self.leave_danger(leaving, is_removal=False)
+        if lost and danger and danger.is_mild:
+            return self._danger("majority", "would not regain its majority after the reboot, "
+                                f"because it needs a replica that is {place}. First start a "
+                                "replica on another node.", Check.REPLICA_MAJORITY)
+        return danger
 
     def state_loss(self) -> Danger:
         return self._danger("state", "would lose its state, which is only in the memory of "

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from typing import Callable, Collection, Iterator
+from xml.etree.ElementTree import Element
 
 from ..common.checks import Check, offer
 from ..common.cib import Premise
@@ -36,6 +37,10 @@ def is_announced(name: str, kinds: Collection[str]) -> bool:
 
 class Resources(Status):
     """Judges that status."""
+
+    def __init__(self, tree: Element) -> None:
+        super().__init__(tree)
+        self.source = tree
 
     def second_copies(self, numbers: Collection[int], kind: str) -> Iterator[Danger]:
         """Pacemaker forgets what runs on a node that is removed, or that joins anew.

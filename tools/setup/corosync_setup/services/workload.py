@@ -5,6 +5,7 @@ import functools
 import time
 from contextlib import contextmanager, suppress
 from typing import Any, Collection, Iterator, Mapping
+from xml.etree.ElementTree import tostring
 
 from .. import Failure
 from ..common.checks import Check, Refusal
@@ -131,14 +132,33 @@ class Workload:
             found += self.resources.leave_dangers(leaving)
             found += self._scheduler_dangers(self.resources, leaving)
             found += self.resources.start_dangers(leaving, kind)
-        for group in self.groups.values():
-            copies = group.last_copies(leaving)
-            if copies and all(self.members[node].call("workload_ends_with_daemon", pid)
-                              for node, pid in copies):
-                found.append(group.state_loss())
-            elif danger := group.leave_danger(leaving, kind == "remove"):
-                found.append(danger)
-        return found
+        return found + [danger for group in self.groups.values()
+                        if (danger := self._group_danger(group, leaving, kind))]
+
+    def _group_danger(self, group: Group, leaving: Collection[int], kind: str) -> Danger | None:
+        if kind == "reboot":
+            return group.reboot_danger(leaving, lambda node, pid: bool(
+                self.members[node].call("workload_is_on_tmpfs", pid)))
+        copies = group.last_copies(leaving)
+        if copies and all(self.members[node].call("workload_ends_with_daemon", pid)
+                          for node, pid in copies):
+            return group.state_loss()
+        return group.leave_danger(leaving, kind == "remove")
+
+    def replica_pids(self, number: int) -> list[int]:
+        return [each["pid"] for group in self.groups.values() for each in group.replicas
+                if each["node"] == number]
+
+    def record(self) -> dict[str, Any]:
+        """Returns what is expected to run again, in a form that a later command can expect."""
+        resources = self.expected_resources
+        return {"resources": resources and tostring(resources.source, "unicode"),
+                "groups": [group.report for group in self.expected_groups.values()]}
+
+    def expect(self, record: Mapping[str, Any], hosts: Mapping[int, Host]) -> None:
+        text = record.get("resources")
+        self.expected_resources = pacemaker.status_parse(text) if text else None
+        self.expected_groups = _groups(hosts, [record])
 
     def switchovers(self, number: int) -> tuple[int, int]:
         return self.resources.switchovers(number) if self.resources else (0, 0)

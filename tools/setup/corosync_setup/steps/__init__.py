@@ -6,6 +6,7 @@
     leave     a daemon stops, with final_leave for a node that does not return
     join      a daemon starts
     restart   both in one job
+    reboot    both, with a reboot between them
     load      the daemons reload
     rollback  whether a change of the voters may be rolled back
 """

@@ -71,7 +71,7 @@ class Leave(Step):
             plan.rest_await()
         for host in self.hosts.values():
             _harm_check(host)
-        if self.kind != "restart":
+        if self.kind not in ("restart", "reboot"):
             self.watched = units.restarters_warn(self.hosts.values())
 
     def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
@@ -103,6 +103,8 @@ class Leave(Step):
         found = [*self._quorum_dangers(plan, before, after),
                  *triggered_by_leave(before, self.hosts),
                  *plan.workload.leave_dangers(away, self.kind)]
+        # A machine can have disks although its daemon is no member.
+        away.update(self.hosts if self.kind == "reboot" else ())
         found += drbd.leave_dangers([plan.hosts[number] for number in away & plan.hosts.keys()],
                                     list(plan.members(after).values()), self.kind)
         if resources := plan.workload.resources:

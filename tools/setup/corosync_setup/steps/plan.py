@@ -140,7 +140,7 @@ class Plan:
             number: replace(seen.machines[number], rules=each.rules, key=each.key)
             for number, each in state.machines.items()})
 
-    def confirm(self, *steps: Step) -> None:
+    def safety_await(self, *steps: Step) -> None:
         """Judges steps that act together, with the cluster as it is now."""
         assert all(step in self.checked for step in steps)
         needs_quorum = self.state.has_quorum
@@ -161,6 +161,9 @@ class Plan:
         is_current = self.run.dry or time.monotonic() < self.current_until
         if not is_current and all(step.is_judged for step in steps):
             until(RECOVERY_S, "The next step has not become safe", faults)
+
+    def confirm(self, *steps: Step) -> None:
+        self.safety_await(*steps)
         self.before, self.confirmed, self.current_until = self.state, steps, 0
         for step in steps:
             self.state = step.pictures(self.state)[-1]

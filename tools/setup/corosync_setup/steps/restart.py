@@ -28,6 +28,7 @@ class Restart(Join):
             self.managers = []
         self.leave = Leave(self.hosts)
         self.leave.kind = "restart"
+        self.volumes: list[str] = []    # those of DRBD that a reboot has taken down
 
     def pictures(self, before: Picture) -> list[Picture]:
         away = before.changed(self.hosts, is_member=False)
@@ -41,14 +42,17 @@ class Restart(Join):
         self.leave.check(plan, before)
 
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
+        return [*self.leave.dangers(plan, before), *self.return_dangers(plan, before),
+                *plan.workload.restart_dangers(self.number),
+                *(Danger("quitting program", quitting_text(self.host, program),
+                         Check.QUITTING_PROGRAM) for program in self.host.call("clients_quitting"))]
+
+    def return_dangers(self, plan: Plan, before: Picture) -> list[Danger]:
         after = self.pictures(before)[-1]
         missing = ", ".join([*(each.name for each in after.machines.values() if not each.is_member),
                              *(each.name for each in after.unlisted if after.fences)])
         is_alone = {n for n in plan.members(after) if after.machines[n].manages} == {*self.hosts}
-        found = [*self.leave.dangers(plan, before), *super().dangers(plan, before)]
-        found += plan.workload.restart_dangers(self.number)
-        found += [Danger("quitting program", quitting_text(self.host, program),
-                         Check.QUITTING_PROGRAM) for program in self.host.call("clients_quitting")]
+        found = super().dangers(plan, before)
         if missing and is_alone:
             found.append(Danger("restart that fences", f"Pacemaker runs only on {self.host.name}, "
                                 f"and would fence {missing} at its start.", Check.STARTUP_FENCING))
@@ -68,7 +72,7 @@ class Restart(Join):
     def verify(self, plan: Plan) -> None:
         self._members_await(plan, plan.state.has_quorum)
         members = plan.members(plan.state)
-        disks = drbd.Return(plan.run, [self.host], list(members.values()))
+        disks = drbd.Return(plan.run, [self.host], list(members.values()), self.volumes)
         # DRBD's agent can be told to give no score during a resynchronisation, which may take
         # longer than the wait for a score.
         if drbd.is_in_use(disks.members):
