@@ -43,7 +43,7 @@ def answers(own: int, members: tuple[int, ...] = IDS, quorate: bool = True, **li
                                     "nodes": ["2 n2"]}),
              "device": "State:\tConnected", "installed": "version '3.99+0.2.0'",
              "links": json.dumps({"nodes": [{"nodeid": 1, "local": own == 1, "links": links}]})}
-    texts["names"] = "{}"
+    texts["names"], texts["recovery"] = "{}", '{"unchecked": ["a text"], "fence_ms": [0, 1]}'
     texts["asked"] = json.dumps([*texts])
     return {name: (0, text) for name, text in texts.items()}
 
@@ -64,24 +64,27 @@ def screen(*hosts: list[str]) -> str:
 
 
 def cases_check() -> None:
-    good = answers(3)
+    good, alone = answers(3), answers(3, (3,), False, connected=False)
     for members, third, level, text in (
-            (IDS, good, "OK", "bears 2 more"),
-            (IDS, {}, "WARNING", "n3 is a member, but cannot be asked"),
-            (IDS, answers(2), "WARNING", "leads to node 2"),
-            (IDS, {"installed": good["installed"]}, "WARNING", "daemon that does not answer"),
+            (IDS, good, "OK", "tolerates 2 node failures"),
+            (IDS, {}, "UNKNOWN", "n3 is a member, but cannot be asked"),
+            (IDS, answers(2), "UNKNOWN", "leads to node 2"),
+            (IDS, {"installed": good["installed"]}, "UNKNOWN", "n3 does not respond"),
             (IDS, answers(3, connected=False), "WARNING", "link 0 down (n3 -> n1)"),
             (IDS, answers(3, loss_permille=300), "WARNING", "loses 30 %"),
             (IDS, {**good, "running": (0, "0.1.0")}, "WARNING", "still runs 0.1.0"),
-            (IDS, {**good, "file": (0, "totem {\nkey: SECRET2\n}")}, "WARNING", "The key of n3"),
+            (IDS, {**good, "file": (0, "totem {\nkey: SECRET2\n}")}, "WARNING", "key of n3"),
             (IDS, {**good, "test": (0, remarks(token="reload"))}, "WARNING", "loaded"),
             (IDS, {**good, "device": (0, "State:\tConnect failed")}, "WARNING", "disconnected"),
             (IDS, {**good, "fencing": (0, '{"installed": true}')}, "WARNING", "stopped on n3"),
             (IDS, {**good, "fencing": (0, '{"runs": true, "in_maintenance": true}')}, "WARNING",
              "in maintenance"),
             (IDS, {**good, "switch": (0, "")}, "WARNING", "A switch is not finished"),
-            ((1, 2), answers(3, (3,), False), "WARNING", "n3 runs, but is outside"),
-            ((1, 2), answers(3, (3,)), "CRITICAL", "A second partition has quorum")):
+            ((1, 2), answers(3, (3,), False), "WARNING", "n3 is in a separate partition"),
+            ((1, 2), {**alone, "key": (0, "SECRET3")}, "WARNING", "it has another secret key"),
+            ((1, 2), {**alone, "installed": (0, "3.1.7")}, "WARNING", "it runs corosync 3.1.7"),
+            ((1, 2), {}, "WARNING", "n3 is not a member"),
+            ((1, 2), answers(3, (3,)), "CRITICAL", "a second partition has quorum")):
         shown = screen(*map(lines, (answers(1, members), answers(2, members), third)))
         assert shown.startswith(level) and text in shown, (text, shown)
     assert screen(*[lines({"file": good["file"]})] * 3).startswith("UNKNOWN")

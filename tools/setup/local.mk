@@ -45,6 +45,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/debs.py \
 	tools/setup/corosync_setup/agent/drbd.py \
 	tools/setup/corosync_setup/agent/fence_delays.py \
+	tools/setup/corosync_setup/agent/fence_devices.py \
 	tools/setup/corosync_setup/agent/fencing.py \
 	tools/setup/corosync_setup/agent/files.py \
 	tools/setup/corosync_setup/agent/libraries.py \
@@ -59,6 +60,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/probes.py \
 	tools/setup/corosync_setup/agent/qdevice.py \
 	tools/setup/corosync_setup/agent/reboot.py \
+	tools/setup/corosync_setup/agent/recovery.py \
 	tools/setup/corosync_setup/agent/remarks.py \
 	tools/setup/corosync_setup/agent/replica_users.py \
 	tools/setup/corosync_setup/agent/replicas.py \
@@ -109,10 +111,12 @@ dist_setupcommon_DATA = \
 	tools/setup/corosync_setup/common/protocol.py \
 	tools/setup/corosync_setup/common/questions.py \
 	tools/setup/corosync_setup/common/quorum.py \
+	tools/setup/corosync_setup/common/recovery.py \
 	tools/setup/corosync_setup/common/remarks.py \
 	tools/setup/corosync_setup/common/sides.py \
 	tools/setup/corosync_setup/common/waiting.py \
-	tools/setup/corosync_setup/common/witness.py
+	tools/setup/corosync_setup/common/witness.py \
+	tools/setup/corosync_setup/common/words.py
 
 setupservicesdir = $(setupmodulesdir)/services
 dist_setupservices_DATA = \
@@ -137,6 +141,7 @@ dist_setupstatus_DATA = \
 	tools/setup/corosync_setup/status/command.py \
 	tools/setup/corosync_setup/status/failover.py \
 	tools/setup/corosync_setup/status/failover_screen.py \
+	tools/setup/corosync_setup/status/pacemaker.py \
 	tools/setup/corosync_setup/status/proxmox.py \
 	tools/setup/corosync_setup/status/remarks.py \
 	tools/setup/corosync_setup/status/silences.py \

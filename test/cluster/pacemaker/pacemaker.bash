@@ -163,13 +163,16 @@ $device
 END
 }
 
+# fence_delay_max can hold a pcmk_delay_max.
 cib_switch()
 {
-	cat << 'END'
+	local delay="<nvpair id='switch-a3' name='pcmk_delay_max' value='${fence_delay_max-}'/>"
+	cat << END
 <primitive id="switch" class="stonith" type="fence_switch">
 <instance_attributes id="switch-a">
 <nvpair id="switch-a1" name="pcmk_host_list" value="n1 n2 n3 n4 n5"/>
 <nvpair id="switch-a2" name="pcmk_host_check" value="static-list"/>
+${fence_delay_max:+$delay}
 </instance_attributes>
 </primitive>
 END

@@ -23,8 +23,21 @@ nodes_in()		# PATTERN
 # shellcheck disable=SC2046 # These are numbers.
 node_draw() { [ -n "$(nodes_in "$1")" ] && draw $(nodes_in "$1"); }
 has() { grep -q "$1" "$(file "$at")"; }
-status_is_ok() { in_machine "$at" corosync-setup status --wait 60 &> "$work/status"; }
 or_wait() { "$@" || ! sleep 1; }
+
+is_plain_pair()
+{
+	[ "$(grep -c 'nodeid:' "$(file "$at")")" = 2 ] && ! has 'two_node: 1\|model: net\|witness_id'
+}
+
+# A pair that needs both its votes must get exactly that warning.
+status_is_ok()
+{
+	in_machine "$at" corosync-setup status --wait 60 &> "$work/status"
+	local result=$?
+	is_plain_pair || return $result
+	[[ $(sed -n '/^  /p' "$work/status") =~ ^\ \ If\ n.\ or\ n.\ fails[^$'\n']*$ ]]
+}
 
 place_only_moved()
 {

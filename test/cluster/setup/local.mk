@@ -10,7 +10,8 @@ cluster_tests += test/cluster/setup/matrix.test test/cluster/setup/readme.test \
 	test/cluster/setup/setup_placement.test test/cluster/setup/setup_power.test \
 	test/cluster/setup/setup_provider.test test/cluster/setup/setup_remote.test \
 	test/cluster/setup/setup_rename.test test/cluster/setup/setup_replicas.test \
-	test/cluster/setup/setup_resources.test test/cluster/setup/setup_timeouts.test \
+	test/cluster/setup/setup_resources.test test/cluster/setup/setup_status.test \
+	test/cluster/setup/setup_timeouts.test \
 	test/cluster/setup/setup_upgrade.test test/cluster/setup/setup_witness.test
 EXTRA_DIST += test/cluster/setup/advice.test test/cluster/setup/commands.bash \
 	test/cluster/setup/commands.test test/cluster/setup/matrix.bash \
@@ -19,4 +20,4 @@ EXTRA_DIST += test/cluster/setup/advice.test test/cluster/setup/commands.bash \
 	test/cluster/setup/matrix_jobs.bash test/cluster/setup/matrix_model.py \
 	test/cluster/setup/setup.bash test/cluster/setup/setup_pacemaker.test \
 	test/cluster/setup/setup_pgsql.test test/cluster/setup/setup_placement.py \
-	test/cluster/setup/setup_promises.test
+	test/cluster/setup/setup_promises.test test/cluster/setup/setup_recovery.py

@@ -8,6 +8,9 @@ declare -F machines_begin > /dev/null || . "$(dirname "${BASH_SOURCE[0]}")/../ma
 # shellcheck source=test/cluster/systemd.bash
 . "$here/systemd.bash"
 top=$(cd "$here/../.." && pwd)
+# Without a delay, status warns that a pair can fence itself both ways.
+# shellcheck disable=SC2034 # pacemaker.bash reads it.
+fence_delay_max=2
 
 [ -x /usr/bin/python3 ] || skip_all "The program python3 is missing."
 

@@ -3,9 +3,9 @@
 """What should change in Pacemaker's configuration when a witness comes or goes."""
 import re
 from typing import Iterator
-from xml.etree.ElementTree import Element, tostring
+from xml.etree.ElementTree import Element
 
-from .common.fencing import Fencing, with_options
+from .common.fencing import Fencing, options_section, with_options
 
 
 def _option(cib: Element, name: str) -> str | None:
@@ -32,8 +32,7 @@ def _choosers(cib: Element) -> list[str]:
 
 
 def with_witness(cib: Element) -> Iterator[str]:
-    section = "".join(tostring(each, "unicode") for each in cib.iter("crm_config"))
-    if not with_options(Fencing(), section).fences:
+    if not with_options(Fencing(), options_section(cib)).fences:
         yield "Fencing remains necessary with a witness, and Pacemaker has it switched off."
     if _option(cib, "no-quorum-policy") == "ignore":
         yield ("With no-quorum-policy=ignore, the half without the vote goes on and fences too. "

@@ -84,7 +84,7 @@ class Cluster:
             each.file = self.file if each.answers else None
         judged = verdict.Verdict(dict(zip(found, self.file.nodes)), found)
         report = judged.report()
-        report = failover.Failover(judged, report["nodes"]).added_to(report)
+        report = {**report, "failover": failover.Failover(judged, report["nodes"]).report()}
         self.screen = "\n".join(status.screen({**report, "last_incident": None,
                                                "records_read": False}))
         return json.loads(json.dumps(report["failover"]))
@@ -124,7 +124,7 @@ class Parts(unittest.TestCase):
 
     def test_a_time_is_named_only_if_quorum_remains(self) -> None:
         pair = Cluster(count=2)
-        self.total(pair, None, "There is no failover if n1 or n2 dies")
+        self.total(pair, None, "If n1 or n2 fails, the cluster loses quorum")
         self.assertRegex(pair.screen, "^WARNING")
         self.assertNotIn("cost 1.2 s", pair.screen)
         self.total(Cluster(count=2, keys={"quorum.auto_tie_breaker": "1"}), 45200,

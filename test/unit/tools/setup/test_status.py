@@ -10,6 +10,8 @@ from __future__ import annotations
 import io
 import itertools
 import json
+import random
+import re
 import socket
 import sys
 import tempfile
@@ -48,6 +50,34 @@ def crm_config(options: dict[str, str]) -> str:
         f'<nvpair name="{name}" value="{value}"/>' for name, value in options.items())
 
 
+DEVICE = ('<primitive id="switch" class="stonith"><instance_attributes>'
+          '<nvpair name="pcmk_host_list" value="n1 n2"/>%s</instance_attributes></primitive>')
+RANDOM_DELAY = '<nvpair name="pcmk_delay_max" value="30"/>'
+BASE_DELAY = '<nvpair name="pcmk_delay_base" value="30"/>'
+
+
+def cib(options: dict[str, str], delay: str = RANDOM_DELAY, resources: str = "") -> Programs:
+    return {"cibadmin": (0, f'<cib have-quorum="1"><configuration>{crm_config(options)}<resources>'
+                         f'{DEVICE % delay}{resources}</resources></configuration><status>'
+                         '<node_state id="1" uname="n1"/></status></cib>')}
+
+
+def known_nodes(*attributes: str, resources: str = "") -> Programs:
+    """n1 is online in any case, because all hosts have its id."""
+    nodes = "".join(f"<node type='member' {each}/>" for each in ("name='n1' online='true'",
+                                                                 *attributes))
+    return {"crm_mon": (0, f"<a><summary><current_dc present='true'/></summary><nodes>{nodes}"
+                        f"</nodes><resources>{resources}</resources></a>")}
+
+
+def running(name: str, agent: str, node: str) -> str:
+    return (f'<resource id="{name}" resource_agent="{agent}" role="Started" managed="true" '
+            f'active="true"><node name="{node}"/></resource>')
+
+
+SWITCH = running("switch", "stonith:fence_ipmilan", "n2")
+
+
 class Pair:
     def __init__(self, keys: dict[str, str]) -> None:
         keys = {"totem.crypto_hash": "sha256", "quorum.provider": "corosync_votequorum", **keys}
@@ -65,9 +95,11 @@ class Pair:
             "cfgtool": '{"nodes": []}', "qdevice": "State: Connected", "witness": witness,
             "corosync -v": "3.99+0.6.0", "exe -v": "3.99+0.6.0", "MainPID": "7", "--print": printed,
             "patience": "a (u32) = 1", "stats": "a (u32) = 1", "-t -c": json.dumps(TESTED),
-            "pacemaker": "LoadState=loaded ActiveState=active", "crm_config": crm_config({}),
-            "=configuration": "<configuration/>", "crm_node": "1 n1 member\n2 n2 member\n",
-            "crm_mon": '<a><resource resource_agent="stonith:fence_ipmilan"/></a>'}.items()}
+            "pacemaker": "LoadState=loaded ActiveState=active", "this_node_id": "id (u32) = 1",
+            "crm_node": "1 n1 member\n2 n2 member\n", "crm_simulate":
+            "<a><revised_cluster_status><resources>" + SWITCH + running("web", "ocf", "n2")
+            + "</resources></revised_cluster_status></a>"}.items()}
+        self.programs.update(**cib({}), **known_nodes(resources=SWITCH))
         self.disk = Mock(f_bfree=1000, f_frsize=4096, f_files=9, f_ffree=9)
         self.good = self.lines({})
 
@@ -77,6 +109,9 @@ class Pair:
                         if part in " ".join(words)]
             if result is None:
                 raise TimeoutExpired(words, 0)
+            for word in words:
+                if word.startswith("--save-"):
+                    Path(word.partition("=")[2]).write_text("<a/>")
             return CompletedProcess(words, *result, "")
 
         with tempfile.TemporaryDirectory() as home, redirect_stdout(io.StringIO()) as output, \
@@ -109,7 +144,7 @@ class Answers(unittest.TestCase):
     def each_node(self, pair: Pair, lines: list[bytes], cause: str) -> None:
         for numbers in [1], [2], IDS:
             said = pair.report(dict.fromkeys(numbers, lines))
-            self.assertRegex(said, f"^(warning|unknown) .*n{numbers[0]}.*{cause}")
+            self.assertRegex(said, f"^unknown .*n{numbers[0]}.*{cause}")
             self.assertNotRegex(said, BLAME)
 
     def test_each_answer_is_lost_or_cut_short(self) -> None:
@@ -136,24 +171,81 @@ class Answers(unittest.TestCase):
     def test_what_cannot_be_checked_is_a_remark(self) -> None:
         foreign = {"corosync -v": (0, "3.1.7"), "exe -v": (0, "3.1.7"), "cfgtool": (1, "usage"),
                    "--print": (1, "usage"), "-t -c": (0, "")}
-        for changed, text in (({"crm_mon": (127, "")}, "crm_mon is not available"),
-                              ({"MainPID": (127, ""), "pacemaker": (127, "")}, "systemctl is not"),
+        for changed, text in (({"MainPID": (127, ""), "pacemaker": (127, "")}, "systemctl is not"),
                               ({"exe -v": (126, "")}, "running version"), (foreign, "The links"),
                               (STOPPED, "Fencing, because Pacemaker does not run")):
             self.assertRegex(Pair(PAIR).with_both(changed), f"^ok .*{text}")
 
+    def test_resources_need_the_tools_of_pacemaker(self) -> None:
+        for program in "crm_mon", "cibadmin", "crm_simulate":
+            self.assertRegex(Pair(PAIR).with_both({program: (127, "")}), "^unknown .*resources")
 
-def known_nodes(*attributes: str) -> Programs:
-    return {"crm_mon": (0, "<a><nodes>%s</nodes></a>" % "".join(
-        f"<node type='member' {each}/>" for each in attributes))}
+    def test_a_missing_answer_hides_no_known_problem(self) -> None:
+        pair = Pair(PAIR)
+        known = pair.lines(cib({"maintenance-mode": "true"}))
+        for lost in [[], *([each for each in pair.good if each != line] for line in pair.good)]:
+            self.assertRegex(pair.report({1: known, 2: lost}), "^warning .*maintenance mode")
+
+    def test_no_set_of_late_answers_gives_a_warning(self) -> None:
+        rng = random.Random(1)
+        for pair in map(Pair, (PAIR, WITNESS)):
+            for share in (0.1, 0.5, 0.9) * 100:
+                sent = {n: [line for line in pair.good if rng.random() > share] for n in IDS}
+                has_all = all(line in sent[n] for n in IDS for line in pair.good
+                              if b'["space",' not in line)
+                self.assertRegex(pair.report(sent), "^ok" if has_all else "^unknown")
 
 
 class Warnings(unittest.TestCase):
     def test_two_node_needs_fencing(self) -> None:
-        for changed in ({"crm_config": (0, crm_config({"stonith-enabled": "false"}))},
-                        {"crm_mon": (0, "<a/>")}):
+        for changed in cib({"stonith-enabled": "false"}), known_nodes():
             self.assertRegex(Pair(PAIR).with_both(changed), "^warning .*has no fencing")
-            self.assertEqual(Pair({}).with_both(changed), "ok")
+            self.assertEqual(Pair(WITNESS).with_both(changed), "ok")
+
+    def test_resources_need_fencing(self) -> None:
+        web = '<primitive id="web" class="ocf"/>'
+        for changed, expected in (
+                (cib({"stonith-enabled": "false"}, resources=web), "resources without fencing"),
+                ({**cib({}, resources=web), **known_nodes()}, "no fencing device")):
+            self.assertRegex(Pair(WITNESS).with_both(changed), f"^warning .*{expected}")
+
+    def test_a_pair_needs_a_delay_that_decides_the_race(self) -> None:
+        served = known_nodes(resources=SWITCH + running("web", "ocf", "n1"))
+        for (keys, policy), (first, second, decides) in itertools.product(
+                ((PAIR, "stop"), (WITNESS, "ignore"), (WITNESS, "stop")),
+                (("", "", False), (RANDOM_DELAY, "", True), (RANDOM_DELAY, RANDOM_DELAY, True),
+                 (BASE_DELAY, BASE_DELAY, False), (BASE_DELAY, "", True))):
+            pair = Pair(keys)
+            said = pair.report({number: pair.lines({**served, **cib({"no-quorum-policy": policy},
+                                                                    delay)})
+                                for number, delay in zip(IDS, (first, second))})
+            is_safe = decides or (keys, policy) == (WITNESS, "stop")
+            self.assertRegex(said, "^ok$" if is_safe else "^warning .*fence each other")
+
+    def test_forced_quorum_is_named(self) -> None:
+        for keys, expected, votes, is_forced in (
+                ({}, 1, 1, True), ({}, 4, 3, True), (PAIR, 2, 1, False), (PAIR, 1, 1, False),
+                (WITNESS, 2, 1, False), (WITNESS, 1, 1, True), (TIE, 2, 1, False)):
+            pair = Pair(keys)
+            report = pair.whole_report({2: [], 1: pair.lines({"quorumtool": (
+                0, f"Quorate: Yes\nExpected votes: {expected}\nTotal votes: {votes}\nQuorum: 1\n"
+                f"Membership information\n 1 {votes} NR a\n")})})
+            self.assertEqual((report["status"], report["quorum"]["forced"],
+                              "Quorum is forced" in report["problems"][0]),
+                             ("warning", is_forced, is_forced), (keys, report["problems"]))
+
+    def test_a_pair_must_survive_each_failure(self) -> None:
+        for keys, expected in (({}, "^warning If n1 or n2 fails.*witness"), (PAIR, "^ok$"),
+                               (TIE, "^warning If n1 fails"), (WITNESS, "^ok$")):
+            self.assertRegex(Pair(keys).with_both({}), expected)
+
+    def test_sync_is_advised_only_if_a_node_has_a_key(self) -> None:
+        pair = Pair(PAIR)
+        lacking = [survey.SURVEY_MARK + b'["key", 1, ""]' if b'["key",' in line else line
+                   for line in pair.good]
+        for numbers, advice in ([1], "sync"), (IDS, "key"):
+            said = pair.report(dict.fromkeys(numbers, lacking))
+            self.assertEqual(re.findall(r"corosync-setup (\w+)", said), [advice], said)
 
     def test_the_preferred_node_needs_pacemaker(self) -> None:
         for preferred, keys in (1, {}), (2, {settings.WITNESS_PREFERRED: "2"}):
@@ -164,8 +256,8 @@ class Warnings(unittest.TestCase):
                 self.assertEqual("The witness prefers" in said, stopped == preferred)
 
     def test_two_node_without_effect_needs_no_fencing(self) -> None:
-        for changed in {"crm_mon": (0, "<a/>")}, STOPPED:
-            self.assertEqual(Pair({**PAIR, **TIE}).with_both(changed), "ok")
+        for changed in known_nodes(), STOPPED:
+            self.assertNotRegex(Pair({**PAIR, **TIE}).with_both(changed), "[Ff]encing")
 
     def test_the_preferred_node_must_not_be_in_standby(self) -> None:
         for standby, expected in ((1, "^warning The witness prefers n1, which is in standby.*"
@@ -175,12 +267,12 @@ class Warnings(unittest.TestCase):
 
     def test_the_maintenance_of_one_node_is_named(self) -> None:
         nodes = known_nodes('id="1" name="n1"', 'id="2" name="n2" maintenance="true"')
-        self.assertRegex(Pair({}).with_both(nodes), "^warning Pacemaker is in maintenance on n2, ")
-        whole = {**nodes, "crm_config": (0, crm_config({"maintenance-mode": "true"}))}
+        self.assertRegex(Pair(WITNESS).with_both(nodes), "^warning .* in maintenance on n2, ")
+        whole = {**nodes, **cib({"maintenance-mode": "true"})}
         self.assertEqual(Pair({}).with_both(whole).count("maintenance"), 1)
 
     def test_a_stopping_pacemaker_is_not_called_stopped(self) -> None:
-        for pair in map(Pair, ({}, WITNESS)):
+        for pair in map(Pair, (PAIR, WITNESS)):
             said = pair.report({1: pair.lines({
                 "pacemaker": (0, "LoadState=loaded ActiveState=deactivating")})})
             self.assertRegex(said, "^warning Pacemaker is still stopping on n1")
@@ -189,19 +281,19 @@ class Warnings(unittest.TestCase):
     def test_pacemaker_must_know_the_names_of_the_file(self) -> None:
         for nodes, expected in ((['id="2" name="N2"', 'id="far" name="far"'], "^ok$"),
                                 (['id="2" name="old"'], "^warning .*renames old to n2")):
-            self.assertRegex(Pair({}).with_both(known_nodes(*nodes)), expected)
+            self.assertRegex(Pair(WITNESS).with_both(known_nodes(*nodes)), expected)
 
     def test_pacemaker_must_know_no_further_node(self) -> None:
         for is_unclean, fences in itertools.product(("true", "false"), repeat=2):
             said = Pair({}).with_both({
                 **known_nodes('id="1" name="n1"', f'id="3" name="n3" unclean="{is_unclean}"'),
-                "crm_config": (0, crm_config({"stonith-enabled": fences}))})
+                **cib({"stonith-enabled": fences})})
             self.assertEqual(said.count("crm_node --force --remove=n3"), fences == "true", said)
 
     def test_sync_is_advised_with_a_source_if_it_needs_one(self) -> None:
         for version, needs_source in ("1", False), ("2", True), ("3", False):
-            pairs = (Pair({"totem.config_version": "2"}),
-                     Pair({"totem.config_version": version, "totem.token": "4000"}))
+            pairs = (Pair({**PAIR, "totem.config_version": "2"}),
+                     Pair({**PAIR, "totem.config_version": version, "totem.token": "4000"}))
             found = {number: findings.Findings() for number in IDS}
             for each, pair in zip(found.values(), pairs):
                 for line in pair.good:
@@ -212,7 +304,7 @@ class Warnings(unittest.TestCase):
             self.assertEqual("sync --from NODE" in problem, needs_source, problem)
 
     def test_no_controller_may_keep_an_old_name(self) -> None:
-        pair = Pair({})
+        pair = Pair(PAIR)
         for result, expected in (((0, "1 n1 member\n2 old member\n0 n2\n"), "^warning .*old to n2"),
                                  ((102, "Could not connect"), "^ok$")):
             self.assertRegex(pair.report({1: pair.lines({"crm_node": result})}), expected)
@@ -239,7 +331,7 @@ class Warnings(unittest.TestCase):
         for own, peer, said in (("a", "b", "^ok$"), ("ac", "bd", "^ok$"), ("", "b", "no address"),
                                 ("ca", "b", "c port 1 for node 1"), ("a", "d", "for node 2")):
             tested = {**TESTED, "addresses": {"start": plan(own, peer), "reload": plan("a", "b")}}
-            self.assertRegex(Pair({}).with_both({"-t -c": (0, json.dumps(tested))}), said)
+            self.assertRegex(Pair(PAIR).with_both({"-t -c": (0, json.dumps(tested))}), said)
 
     def test_only_a_new_pacemaker_knows_the_new_names(self) -> None:
         for version, knows in (("", False), ("2.1.10-a", False), ("3.0.1-3", False),
@@ -268,12 +360,13 @@ class Advice(unittest.TestCase):
     def test_an_edit_is_loaded_by_a_command_with_checks(self) -> None:
         for need, command in ("reload", "sync"), ("restart", "restart"):
             said = Pair({}).with_both(tested(changes={"totem.token": need}))
-            self.assertIn(f"n1 has not loaded totem.token. Run: corosync-setup {command}", said)
+            self.assertIn("n1 has not loaded totem.token from its corosync.conf. Run: "
+                          f"corosync-setup {command}", said)
 
     def test_a_file_that_lacks_a_member_is_a_danger(self) -> None:
         said = Pair({}).with_both({**self.THREE, **tested(changes={"nodelist.node.2": "reload"})})
         self.assertRegex(said, "^warning .*lacks the member node 3.*would fence.*sync --from n1")
-        self.assertNotRegex(said, "has not loaded [^ ]* Run")
+        self.assertNotRegex(said, "has not loaded [^ ]* from its corosync.conf. Run")
 
     def test_a_member_that_no_file_lists_is_visited(self) -> None:
         pair, found = Pair({}), findings.Findings()
@@ -301,15 +394,15 @@ class Advice(unittest.TestCase):
 
     def test_stopped_services_are_started_by_the_command(self) -> None:
         pair, down = Pair({}), {"quorumtool": (1, ""), "cfgtool": (1, ""), "exe -v": (127, "")}
-        self.assertIn("n2 has no daemon. Run: corosync-setup start n1 n2", pair.with_both(down))
+        self.assertIn("running on n1, n2. Run: corosync-setup start n1 n2", pair.with_both(down))
         self.assertIn("stopped on n2. Run: corosync-setup start n2",
                       pair.report({2: pair.lines(STOPPED)}))
 
     def test_on_proxmox_only_the_danger_is_named(self) -> None:
         edited = tested(changes={"totem.token": "reload"})
-        for keys, changed, danger in (({}, edited, "n2 has not loaded totem.token."),
-                                      ({}, {**self.THREE, **edited}, "lacks the member"),
-                                      ({"quorum.expected_votes": "1"}, {}, "two partitions")):
+        for keys, changed, danger in ((PAIR, edited, "n2 has not loaded totem.token"),
+                                      (PAIR, {**self.THREE, **edited}, "lacks the member"),
+                                      ({"quorum.expected_votes": "1"}, self.THREE, "two part")):
             with patch.object(survey.os, "listdir", lambda _: ["pve"]):
                 said = Pair(keys).with_both(changed)
             self.assertIn(danger, said)
@@ -343,9 +436,14 @@ class Remarks(unittest.TestCase):
             self.assertEqual("/var/lib/corosync is full on n1, n2" in self.remarks(pair, {}),
                              is_full)
 
-    def test_a_pair_that_survives_no_failure(self) -> None:
-        for keys, is_fragile in ({}, True), (TIE, True), (PAIR, False), (WITNESS, False):
-            self.assertEqual("can cost quorum" in self.remarks(Pair(keys), {}), is_fragile)
+    def test_risky_settings(self) -> None:
+        for keys, expected in (({}, "^$"), ({"totem.crypto_hash": "none"}, "is unencrypted"),
+                               ({"quorum.provider": "none"}, "no quorum provider")):
+            self.assertRegex(self.remarks(Pair({**PAIR, **keys}), STOPPED), expected)
+
+    def test_standby_is_named(self) -> None:
+        nodes = known_nodes('id="2" name="n2" standby="true"', resources=SWITCH)
+        self.assertRegex(self.remarks(Pair(PAIR), nodes), "on n2, because of standby")
 
 
 class Waits(unittest.TestCase):

@@ -273,16 +273,16 @@ class Status(Case):
         report = Verdict({n: node(n) for n in found}, found).report()
         return "\n".join(status.screen({**report, "last_incident": None, "records_read": True}))
 
-    def test_it_says_whether_each_half_could_go_on(self):
+    def test_it_says_whether_each_half_would_stay_quorate(self):
         file, hangs = self.file(), keys(able="1", state="hangs", reason="it hangs")
         for members, quorate, texts, *parts in (
-                ((1, 2), "Yes", [keys(protects=1)] * 2, "OK", "bears 1", "each half could go on"),
-                ((1, 2), "Yes", [keys(able="1"), hangs], "WARNING", "bears 0",
-                 "vote to n2, because it hangs.", "only a half with n1 could"),
+                ((1, 2), "Yes", [keys(protects=1)] * 2, "OK", "tolerates 1", "each half would"),
+                ((1, 2), "Yes", [keys(able="1"), hangs], "WARNING", "tolerates no",
+                 "vote to n2, because it hangs.", "only a half with n1 would"),
                 ((2,), "Yes", [keys(heirs="2", able="2", has_vote=1)], "WARNING", "has its vote"),
                 ((2,), "Yes", [keys(heirs="2", able="2", has_vote=1)], "WARNING", "replicas need"),
                 ((1,), "No", [keys(heirs="2", able="")], "CRITICAL", "belongs to node 2,",
-                 "no half of these members could go on")):
+                 "no half of these members would stay quorate")):
             shown = self.screen(file, members, quorate, *texts)
             for part in parts:
                 self.assertIn(part, shown)

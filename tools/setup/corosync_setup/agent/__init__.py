@@ -8,6 +8,7 @@ same name.
     server    the loop that answers requests
     core      the lock, the configuration and the daemon, with files, remarks and versions
     survey    the answers for status and the judge, with fencing, fence_delays, libraries and loaded
+    recovery  whether Pacemaker would recover from a failure, with fence_devices
     probes    datagrams that test ports
     workload  the services on top, with scheduler and replicas
     switch    the daemon and its services in a switch, with obstacles, debs and store

@@ -12,9 +12,10 @@ from xml.etree import ElementTree
 
 from ..common.fence_delays import Delays
 from ..common.fencing import time_ms
+from .fencing import CIB_QUERY
 
 
-def _ms(value: str) -> int:
+def duration_ms(value: str) -> int:
     """Reads a time such as "5", "1min" or "PT1M30S".  Of "n1:0;n2:5s" the longest one counts."""
     times = [0]
     for word in re.split(r"[;,\s]+(?![a-z]+$)", value.strip().lower()):
@@ -26,7 +27,7 @@ def _ms(value: str) -> int:
 
 def _longest_ms(element: ElementTree.Element, path: str, name: str) -> int:
     """Rules may choose between several values."""
-    return max((_ms(pair.get("value", "")) for pair in
+    return max((duration_ms(pair.get("value", "")) for pair in
                 element.iterfind(f"{path}/nvpair[@name='{name}']")), default=0)
 
 
@@ -57,6 +58,5 @@ def delays_of(cib: ElementTree.Element) -> Delays:
 def look(run: Callable[..., CompletedProcess[str]]) -> Delays | None:
     """None: no Pacemaker answers on this host."""
     with suppress(ElementTree.ParseError):
-        return delays_of(ElementTree.fromstring(
-            run("cibadmin", "--query", "--scope=configuration").stdout))
+        return delays_of(ElementTree.fromstring(run(*CIB_QUERY).stdout))
     return None

@@ -11,10 +11,11 @@ from contextlib import suppress
 from pathlib import Path
 from subprocess import CompletedProcess
 from typing import Callable
+from xml.etree.ElementTree import Element
 
 from ..common.cib import CIB_FILE
 from ..common.fencing import DISK_UNKNOWN, SBD_USUAL_S, TRUE, Fencing, time_ms, tree_of
-from ..common.fencing import with_options
+from ..common.fencing import options_section, primitives, with_options
 from ..common.protocol import NOT_INSTALLED
 
 SBD_FILES = "/etc/default/sbd", "/etc/sysconfig/sbd"
@@ -24,6 +25,11 @@ SYSTEMD = "/run/systemd/system"
 DISK_HEADER, DISK_MARK = struct.Struct(">8s8xI8xI"), b"SBD_SBD_"
 HEADER_CHANGED = "changed since start-up"   # sbd logs that, and keeps its old watchdog
 DISK_PATIENCE_S = 1.5
+# The survey runs each of these only once, for all its questions.
+CIB_QUERY = "cibadmin", "--query"
+STATUS_QUERY = "crm_mon", "--output-as=xml", "--inactive", "--exclude=fencing"
+UNIT_QUERY = ("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "show",
+              "--property=LoadState,UnitFileState,ActiveState")
 
 
 def sbd_values(settings: str) -> dict[str, str]:
@@ -94,13 +100,27 @@ def _with_status(facts: Fencing, text: str) -> Fencing:
         for each in status.iterfind(".//resource[@active='true']")))
 
 
-def _stored_nodes() -> tuple[str, ...]:
+def _with_cib(facts: Fencing, cib: Element, version: str = "") -> Fencing:
+    has_service = any(kind.get("class") != "stonith" for _, kind in primitives(cib))
+    return with_options(facts, options_section(cib), version)._replace(
+        lists_resources=has_service or cib.find("configuration/resources/bundle") is not None)
+
+
+def _with_stored_cib(facts: Fencing, run: Callable[..., CompletedProcess[str]]) -> Fencing:
     with suppress(OSError):
-        cib = tree_of(Path(CIB_FILE).read_text(errors="replace"))
-        return tuple(f"{node.get('id')} {node.get('uname', '')}"
-                     for node in cib.iterfind("configuration/nodes/node")
-                     if node.get("type", "member") == "member")
-    return ()
+        text = Path(CIB_FILE).read_text(errors="replace")
+        cib, has_new_names = tree_of(text), '"fencing-' in text
+        version = run("cibadmin", "--version").stdout if has_new_names else ""
+        return _with_cib(facts, cib, version)._replace(stored_nodes=tuple(
+            f"{node.get('id')} {node.get('uname', '')}"
+            for node in cib.iterfind("configuration/nodes/node")
+            if node.get("type", "member") == "member"))
+    return facts
+
+
+def runs(run: Callable[..., CompletedProcess[str]]) -> bool:
+    """Whether Pacemaker is active."""
+    return "ActiveState=active" in run(*UNIT_QUERY, "pacemaker").stdout.split()
 
 
 def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
@@ -114,21 +134,22 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
         return ""
 
     def unit(name: str) -> tuple[bool, bool, bool, bool]:
-        done = run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "show",
-                   "--property=LoadState,UnitFileState,ActiveState", name)
+        done = run(*UNIT_QUERY, name)
         if "ActiveState=" not in done.stdout:
             statuses["systemctl"] = done.returncode if os.path.isdir(SYSTEMD) else NOT_INSTALLED
         shown = done.stdout.split()
         return ("LoadState=loaded" in shown, "UnitFileState=enabled" in shown,
                 "ActiveState=active" in shown, "ActiveState=deactivating" in shown)
 
-    installed, enabled, runs, is_stopping = unit("pacemaker")
-    facts = Fencing(installed, enabled, runs, is_stopping=is_stopping)
+    installed, enabled, is_running, is_stopping = unit("pacemaker")
+    facts = Fencing(installed, enabled, is_running, is_stopping=is_stopping)
     files = [Path(file) for file in SBD_FILES if os.path.isfile(file)]
     is_enabled, is_active = unit("sbd")[1:3] if files else (False, False)
     if is_used := is_enabled or is_active:
         settings = files[0].read_text(errors="replace")
-        facts = facts._replace(watchdog_s=watchdog_s(settings), disk_s=disk_s(settings))
+        began, times = time.monotonic(), disk_s(settings)
+        is_late = times == DISK_UNKNOWN and time.monotonic() - began >= DISK_PATIENCE_S
+        facts = facts._replace(watchdog_s=watchdog_s(settings), disk_s=times, is_disk_late=is_late)
         with suppress(OSError):
             started = os.stat(SBD_PID_FILE).st_mtime
             has_new_disk = facts.disk_s and HEADER_CHANGED in run(
@@ -137,14 +158,11 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
                 facts = facts._replace(sbd="outdated")
     if (facts.runs or not is_used) and not (is_active or os.path.exists(SBD_PID_FILE)):
         facts = facts._replace(sbd="absent")
-    query = "cibadmin", "--query", "--scope=crm_config"
     if facts.runs:
-        facts = with_options(facts, xml(*query))
-        facts = _with_status(facts, xml("crm_mon", "--output-as=xml", "--inactive"))
-    elif facts.installed and os.path.exists(CIB_FILE):
-        section = run("env", f"CIB_file={CIB_FILE}", *query).stdout
-        version = run("cibadmin", "--version").stdout if '"fencing-' in section else ""
-        facts = with_options(facts, section, version)._replace(stored_nodes=_stored_nodes())
+        facts = _with_status(facts, xml(*STATUS_QUERY))
+        facts = _with_cib(facts, tree_of(xml(*CIB_QUERY)))
+    elif facts.installed:
+        facts = _with_stored_cib(facts, run)
     return facts._replace(
         failed=tuple(name for name in statuses if statuses[name] != NOT_INSTALLED),
         missing=tuple(name for name in statuses if statuses[name] == NOT_INSTALLED))

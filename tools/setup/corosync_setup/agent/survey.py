@@ -26,6 +26,7 @@ from ..common.programs import must
 from ..common.protocol import NOT_INSTALLED, SURVEY_MARK, UNREADABLE
 from ..common.questions import FIRST, PID, QUESTIONS, Method, When
 from ..common.quorum import predict
+from ..common.recovery import Recovery
 from ..common.sides import HOME
 from . import fence_delays, fencing, libraries, loaded, remarks as agent_remarks
 from .core import Agent, Requests
@@ -40,7 +41,8 @@ class Survey:
         self.agent, self.salt, self.with_failover = agent, salt, with_failover
         self.file, self.end, self.lock = agent.file, time.monotonic() + seconds, Lock()
         self.text = ""
-        self.asked: list[str] = []
+        self.results: dict[tuple[str, ...], subprocess.CompletedProcess[str]] = {}
+        self.guards: dict[tuple[str, ...], Lock] = {}
 
     def tell(self, name: str, status: int, text: str) -> None:
         assert name in QUESTIONS
@@ -56,6 +58,13 @@ class Survey:
         except OSError as error:
             status = NOT_INSTALLED if isinstance(error, FileNotFoundError) else UNREADABLE
             return subprocess.CompletedProcess(words, status, *["" if encoding else b""] * 2)
+
+    def once(self, *words: str) -> subprocess.CompletedProcess[str]:
+        """Questions that need the same program share one run of it."""
+        with self.guards.setdefault(words, Lock()):
+            if words not in self.results:
+                self.results[words] = self.run(*words)
+            return self.results[words]
 
     def ask(self, name: str, line: str, *more: str) -> str:
         done = self.run(*line.split(), *more)
@@ -73,7 +82,6 @@ class Survey:
             self.ask(name, source)
 
     def begin(self, asked: list[str]) -> None:
-        self.asked = asked
         try:
             self.text = text_read(self.file) or ""
             self.tell("file", 0 if self.text else 1, self.text)
@@ -146,15 +154,30 @@ class Survey:
         self.tell("forecast", 0, json.dumps(answers))
 
     def fencing(self) -> None:
-        facts = fencing.look(self.run)
-        self.tell("fencing", 0, json.dumps(facts._asdict()))
-        if "controller" in self.asked and facts.runs:
+        self.tell("fencing", 0, json.dumps(fencing.look(self.once)._asdict()))
+
+    def controller(self) -> None:
+        if fencing.runs(self.once):
             self.ask("controller", "crm_node --list")
-        elif "controller" in self.asked:
+        else:
             self.tell("controller", 0, "")
 
+    def _review(self, name: str, judge: str) -> None:
+        found: Recovery | None = Recovery()
+        if fencing.runs(self.once):
+            from . import recovery      # Imports take most of an agent's time.
+
+            found = recovery.look(self.once, self.run, getattr(recovery.Review, judge))
+        self.tell(name, 0 if found else 1, json.dumps(found and found._asdict()))
+
+    def resources(self) -> None:
+        self._review("resources", "present")
+
+    def recovery(self) -> None:
+        self._review("recovery", "after_failure")
+
     def delays(self) -> None:
-        found = fence_delays.look(self.run)
+        found = fence_delays.look(self.once)
         self.tell("delays", 0 if found else 1, json.dumps(found and found._asdict()))
 
     def key(self) -> None:

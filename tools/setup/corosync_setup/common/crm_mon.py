@@ -23,6 +23,7 @@ class Resource:
 
     configured: int = 0         # the number of instances that are not disabled
     may_promote: bool = True
+    is_promotable: bool = False
     is_managed: bool = True
     is_fence_device: bool = False
     running: list[str] = field(default_factory=list)
@@ -162,6 +163,7 @@ class Status:
         resource.configured += 1
         resource.is_fence_device = _is_fence_device(instance)
         resource.is_managed &= _has(instance, "managed")
+        resource.is_promotable |= role in (*PROMOTED, *UNPROMOTED)
         resource.may_promote = targets.isdisjoint(UNPROMOTED)
         if role in RUNNING and not _has(instance, "failed"):
             resource.running += nodes[:1]

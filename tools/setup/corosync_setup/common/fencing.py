@@ -46,6 +46,9 @@ class Fencing(NamedTuple):
     maintained: tuple[str, ...] = ()    # the ids of the nodes that are in maintenance
     is_stopping: bool = False           # Pacemaker does not count as running then
     stored_nodes: tuple[str, ...] = ()  # as `nodes`, from the CIB of a stopped Pacemaker
+    lists_resources: bool = False       # the CIB has others than fence devices
+    ignores_quorum: bool = False        # no-quorum-policy
+    is_disk_late: bool = False          # the disk of sbd is unknown, because it was too slow
 
     @property
     def lacks_fencing(self) -> bool:
@@ -84,6 +87,17 @@ def tree_of(text: str) -> ElementTree.Element:
         return ElementTree.Element("nothing")
 
 
+def options_section(cib: ElementTree.Element) -> str:
+    return "".join(ElementTree.tostring(each, "unicode") for each in cib.iter("crm_config"))
+
+
+def primitives(cib: ElementTree.Element) -> list[tuple[ElementTree.Element, ElementTree.Element]]:
+    """Returns each primitive with the element that names its agent: its template, or itself."""
+    templates = {each.get("id"): each for each in cib.iterfind("configuration/resources/template")}
+    return [(each, templates.get(each.get("template"), each))
+            for each in cib.iterfind("configuration/resources//primitive")]
+
+
 def with_options(facts: Fencing, section: str, version: str = "") -> Fencing:
     """A Pacemaker that knows the names that begin with "fencing" prefers them.
 
@@ -104,4 +118,5 @@ def with_options(facts: Fencing, section: str, version: str = "") -> Fencing:
                           fences=options.get("stonith-enabled", "true") in TRUE,
                           in_maintenance=options.get("maintenance-mode") in TRUE,
                           wait_ms=ms("stonith-watchdog-timeout"), limit_ms=ms("stonith-timeout"),
-                          renamed=tuple(renamed))
+                          renamed=tuple(renamed),
+                          ignores_quorum=options.get("no-quorum-policy") == "ignore")

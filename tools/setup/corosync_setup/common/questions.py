@@ -11,6 +11,7 @@ from .constants import SILENCE_KEYS
 from .fence_delays import Delays
 from .fencing import Fencing
 from .protocol import NOT_INSTALLED
+from .recovery import Recovery
 from .remarks import Remarks
 from .witness import KEYS
 
@@ -135,7 +136,7 @@ QUESTIONS: dict[str, Question] = {
                       "runtime.votequorum.wait_for_all_status", _keys_or_nothing,
                       "the daemon's timeouts", needs_daemon=True),
     "silences": Question(f"corosync-cmapctl -m stats {SILENCE_KEYS}", _keys_or_nothing,
-                         "the silences", needs_daemon=True, when=When.FAILOVER),
+                         "the recorded outages", needs_daemon=True, when=When.FAILOVER),
     "test": Question(Method("test"), lambda reply: Remarks.read(reply.text), "the loaded settings",
                      is_needed=True),
     "loaded": Question(Method("test"), _loaded, "the loaded settings", is_needed=True),
@@ -147,12 +148,17 @@ QUESTIONS: dict[str, Question] = {
     "key": Question(Method("key"), _any_text, "the key"),
     "fencing": Question(Method("fencing"), lambda reply: Fencing.read(reply.text),
                         "Pacemaker and sbd", is_needed=True),
-    "controller": Question(Method("fencing"), _node_names, "Pacemaker's nodes", when=When.STATUS),
+    "controller": Question(Method("controller"), _node_names, "Pacemaker's nodes",
+                           when=When.STATUS),
+    "resources": Question(Method("resources"), lambda reply: Recovery.read(reply.text),
+                          "Pacemaker's resources", when=When.STATUS),
+    "recovery": Question(Method("recovery"), lambda reply: Recovery.read(reply.text),
+                         "the recovery of resources (crm_simulate)", when=When.STATUS),
     "libraries": Question(Method("libraries"), _any_text, "the libraries", when=When.STATUS),
     "space": Question(Method("space"), _any_text, "the state directory",
                       when=When.STATUS, is_optional=True),
     "switch": Question(Method("switch"), _any_text, "the switch", when=When.SWITCH),
-    "proxmox": Question(Method("proxmox"), _any_text, "the proxmox", when=When.PROXMOX),
+    "proxmox": Question(Method("proxmox"), _any_text, "Proxmox", when=When.PROXMOX),
     "forecast": Question(Method("forecast"), lambda reply: json_read(reply.text, dict) or None,
                          "quorum", when=When.FORECAST),
     "delays": Question(Method("delays"), lambda reply: Delays.read(reply.text), "the fence delays",

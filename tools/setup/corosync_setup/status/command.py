@@ -11,6 +11,7 @@ from pathlib import Path
 
 from .. import Failure
 from ..common import delays
+from ..common.words import either, some
 from ..denial import denial_find
 from ..findings import Findings
 from ..options import Commands, Options
@@ -19,12 +20,13 @@ from . import failover_screen
 from .census import Census
 from .failover import Failover
 from .unchecked import MORE_TIME, name_problems
-from .verdict import Report, Verdict, some
+from .verdict import Report, Verdict
 
 LEVELS = "ok", "warning", "critical", "unknown"     # as the plugins of Nagios count them
 # The parts of the time after which the hosts, and then their records, are given up.
 HOSTS_SHARE, RECORDS_SHARE = 0.72, 0.86
 ROWS_MAX, PROBLEMS_MAX, REMARKS_MAX = 8, 8, 4
+STATES = {"apart": "separate partition", "hung": "not responding"}
 NO_CLUSTER = "This machine is in no cluster. Run the command on a member."
 
 
@@ -79,14 +81,14 @@ def _report(options: Options) -> Report:
     report = verdict.report()
     if report["status"] != "ok" and census.local not in census.found.values():
         report["problems"][:0] = _local_name_problems(census.local)
-    if report["status"] == "unknown":
+    if "nodes" not in report:
         return report
     if any(found is census.local and n not in verdict.names for n, found in census.found.items()):
         report["problems"].append("This machine is no longer in the node list of the others.")
-        report["status"] = "warning" if report["status"] == "ok" else report["status"]
+        report["status"] = "critical" if report["status"] == "critical" else "warning"
     if options.failover:
-        return {**Failover(verdict, report["nodes"]).added_to(report), "records_read": False,
-                "last_incident": None}
+        return {**report, "failover": Failover(verdict, report["nodes"]).report(),
+                "records_read": False, "last_incident": None}
     incidents = census.incidents()
     last = next((each for each in reversed(incidents or []) if not each.get("minor")), None)
     return {**report, "records_read": incidents is not None, "last_incident": last}
@@ -96,8 +98,9 @@ def _table(nodes: list[Report]) -> list[str]:
     """In a large cluster, nodes that are alike share a row."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for node in nodes:
-        cells = (node["id"] if len(nodes) <= ROWS_MAX else None, node["state"], node["version"],
-                 node["config_version"])
+        cells = (node["id"] if len(nodes) <= ROWS_MAX else None,
+                 STATES.get(node["state"], node["state"]) + ", standby" * node["standby"],
+                 node["version"], node["config_version"])
         groups.setdefault(tuple("-" if cell is None else str(cell) for cell in cells),
                           []).append(node["name"])
     rows = [("Node", "Id", "State", "Version", "config_version"),
@@ -107,11 +110,12 @@ def _table(nodes: list[Report]) -> list[str]:
 
 
 def _quorum(quorum: Report) -> str:
-    text, count = "yes" if quorum["quorate"] else "no", quorum["failures_borne"]
+    text = "forced" if quorum["forced"] else "yes" if quorum["quorate"] else "no"
+    count = quorum["failures_borne"]
     if quorum["votes"] is not None:
         text += f", {quorum['votes']} of {quorum['expected']} votes, {quorum['needed']} needed"
     if quorum["quorate"]:
-        text += f"; bears {count} more node failure{'s' * (count != 1)}"
+        text += f"; tolerates {count or 'no'} node failure{'s' * (count > 1)}"
     if quorum["waits_for"]:
         text += f"; wait_for_all waits for {some(quorum['waits_for'])}"
     return text
@@ -132,13 +136,12 @@ def _device(device: Report | None) -> str:
 
 
 def _witness(witness: Report, has_absent: bool) -> str:
-    return f"{witness['path'] or 'The one before'}; " + (
+    return f"{witness['path'] or 'The previous witness'}; " + (
         "this half has its vote, and quorum depends on that; replicas need their own majority"
         if witness["has_vote"] else
-        "each half could go on" if witness["protects"] else
-        f"only a {'complete ' * has_absent}half with "
-        f"{some(witness['able']).replace(', ', ' or ')} could go on"
-        if witness["able"] else "no half of these members could go on")
+        "each half would stay quorate if the other failed" if witness["protects"] else
+        f"only a {'complete ' * has_absent}half with {either(witness['able'])} would stay quorate"
+        if witness["able"] else "no half of these members would stay quorate")
 
 
 def _paths(paths: list[Report]) -> str:
@@ -174,7 +177,7 @@ def screen(report: Report) -> list[str]:
             **({"Witness": _witness(report["witness"], len(quorum["members"]) < len(nodes))}
                if "witness" in report else {}),
             "Bad paths": _paths(report["bad_paths"]), "Files": faults(report["files"]),
-            "Keys": "none in use" if report["keys"] is None else faults(report["keys"]),
+            "Keys": "none, so no encryption" if report["keys"] is None else faults(report["keys"]),
             "Last incident": _incident(report)}
     if all(node["config_version"] is None for node in nodes):
         rows.update(Device="unknown", Keys="unknown")

@@ -10,9 +10,10 @@ from typing import Iterator, Mapping, NamedTuple
 from .. import judge
 from ..common.fence_delays import Delays
 from ..common.quorum import YES
+from ..common.words import some
 from ..findings import Findings
 from . import proxmox, silences
-from .verdict import Report, Verdict, some
+from .verdict import Report, Verdict
 
 WEEK_S = 7 * 86400
 MARGIN, LEAST_MS, STEP_MS = 2, 1000, 100
@@ -63,7 +64,7 @@ class Failover:
     def __init__(self, verdict: Verdict, nodes: list[Report]) -> None:
         self.names, self.found, self.line = verdict.names, verdict.found, verdict.line
         self.states: Mapping[int, str] = {node["id"]: node["state"] for node in nodes}
-        self.picture = verdict.picture
+        self.picture, self.vital = verdict.picture, verdict.vital()
         self.members = [number for number in self.names if number in verdict.view.members]
         times = [each for number in self.members if (each := Times.read(self.found[number]))]
         self.times = max(times)._replace(until=max(t.until for t in times),
@@ -75,13 +76,6 @@ class Failover:
         self.evidence = {number: kept for number in self.names if (
             kept := silences.Evidence.read(number, self.found[number].output("silences")))}
         self.silences = silences.merge(s for each in self.evidence.values() for s in each.sightings)
-
-    def vital(self) -> list[str]:
-        """Returns the members after whose death the others have no quorum."""
-        if self.picture.has_quorum and (told := self.picture.told):
-            return [self.names[number] for number in self.members if number in told.vital]
-        return [self.names[number] for number in self.members
-                if not self.picture.changed([number], is_member=False).has_quorum]
 
     # --- the parts ---
 
@@ -137,7 +131,7 @@ class Failover:
                 *self._quorum_parts(silence_ms + self.times.probes), *self._pacemaker()[1]]
 
     def _total_ms(self, silence_ms: int) -> int | None:
-        if len(self.vital()) == len(self.members):
+        if len(self.vital) == len(self.members):
             return None
         return sum(part.ms for part in self._parts(silence_ms) if part.counts)
 
@@ -232,15 +226,6 @@ class Failover:
         return "has an older version" if self.found[number].text("times") and (
             "silences" in self.found[number].answers) else "has not answered"
 
-    def added_to(self, status: Report) -> Report:
-        """A cluster without quorum has a problem already."""
-        status, vital = {**status, "failover": self.report()}, self.vital()
-        if not vital or status["status"] == "critical":
-            return status
-        return {**status, "status": "warning", "problems": [
-            *status["problems"], f"There is no failover if {some(vital).replace(', ', ' or ')} "
-            "dies, because no quorum remains."]}
-
     def report(self) -> Report:
         times = self.times
         return {
@@ -248,7 +233,7 @@ class Failover:
             "long_silence_ms": times and (times.long or None),
             "patience_until": times and (times.until or None), "pacemaker": self._pacemaker()[0],
             "parts": [part._asdict() for part in self._parts(times.silence)] if times else [],
-            "total_ms": times and self._total_ms(times.silence), "vital": self.vital(),
+            "total_ms": times and self._total_ms(times.silence), "vital": self.vital,
             "has_long_leases": bool(times and times.shown > times.silence),
             "patient_total_ms": self._total_ms(times.long) if times and times.long else None,
             "watched_s": min((each.watched_s for each in self.evidence.values()), default=None),

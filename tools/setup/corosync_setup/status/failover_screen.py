@@ -5,8 +5,9 @@ import textwrap
 import time
 from typing import Iterator, Sequence
 
+from ..common.words import some
 from .failover import seconds
-from .verdict import Report, some
+from .verdict import Report
 
 ROWS_MAX = {"survived": 5, "returned": 3, "excluded": 2, "announced": 3}
 OUTCOMES = {"returned": "excluded, came back"}

@@ -1,8 +1,20 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""What status mentions about one host without a change of its result."""
+"""What status mentions without a change of its result."""
+from typing import Iterator
+
 from ..findings import Findings
+from ..settings import Settings
 from .unchecked import name_problems
+
+
+def of_settings(loaded: Settings) -> Iterator[str]:
+    if not loaded.has_provider:
+        yield ("corosync.conf has no quorum provider, so each partition stays in service after a "
+               "network split.")
+    if not loaded.is_encrypted:
+        yield ("The cluster's traffic is unencrypted, so any machine on the network can read and "
+               "forge it. See crypto_cipher in corosync.conf(5).")
 
 
 def _of_daemon(found: Findings) -> list[str]:

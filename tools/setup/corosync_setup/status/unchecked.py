@@ -2,8 +2,8 @@
 # Copyright (c) 2026 The cluster executive authors
 """What status could not check on one host, and why.
 
-An answer that is late or unreadable is a problem, and nothing is concluded from it.  What the host
-can never answer is only a remark.
+An answer that is late or unreadable is a gap, which prevents the result OK.  Nothing is concluded
+from it.  A question that the host can never answer gives only a remark.
 """
 import re
 
@@ -13,7 +13,7 @@ from ..common.protocol import UNREADABLE
 from ..common.questions import QUESTIONS, json_read
 from ..findings import TOO_SLOW, Findings
 
-MORE_TIME = "--wait allows more."
+MORE_TIME = "Try again with a longer --wait."
 
 
 def name_problems(found: Findings) -> list[str]:
@@ -27,6 +27,11 @@ def name_problems(found: Findings) -> list[str]:
     return problems
 
 
+def is_foreign(version: str | None) -> bool:
+    """Whether that is a version of Corosync 2 or 3."""
+    return bool(re.match(r"[23]\.(?!99)", version or ""))
+
+
 def _subjects(names: list[str]) -> str:
     return ", ".join(dict.fromkeys(QUESTIONS[name].subject for name in names))
 
@@ -36,7 +41,7 @@ class Unchecked:
 
     def __init__(self, found: Findings, is_member: bool) -> None:
         self.found, self.fencing = found, found.fencing() or Fencing()
-        self.is_foreign = bool(re.match(r"[23]\.(?!99)", found.version("installed") or ""))
+        self.is_foreign = is_foreign(found.version("installed"))
         asked = [*dict.fromkeys(["asked", *(found.read("asked") or [])])]
         self.late = [name for name in asked if self._is_late(name)]
         refused = {name for name, question in QUESTIONS.items()
@@ -72,9 +77,8 @@ class Unchecked:
         has_nothing_to_print = name == "keys" and found.is_invalid()
         return has_nothing_to_print or found.read(name) is not None
 
-    def problems(self) -> list[str]:
-        found, late = self.found, self.late[:]
-        problems = name_problems(found)
+    def gaps(self) -> list[str]:
+        found, late, problems = self.found, self.late[:], []
         is_uncompared = found.text("file") and not found.file and not found.is_invalid()
         if is_uncompared and found.failed("parsed"):
             problems.append("This machine cannot read the settings of {}, so they were not "
@@ -82,12 +86,15 @@ class Unchecked:
         elif is_uncompared:
             late.append("file")
         if late and found.error == TOO_SLOW:
-            problems.append("{} has not given all answers in time. The timeout left unchecked: "
+            problems.append("{} has not given all answers in time, so these were not checked: "
                             f"{_subjects(late)}. {MORE_TIME}")
         elif late:
             problems.append(f"{{}} has not answered about {_subjects(late)}: {found.error}")
         if unreadable := self.unreadable + ["fencing"] * bool(self.fencing.failed):
             problems.append(f"{{}} has given no readable answer about {_subjects(unreadable)}.")
+        if self.fencing.is_disk_late:
+            problems.append("The disk of sbd has not answered in time on {}, so its timeouts were "
+                            "not checked.")
         return problems
 
     def remarks(self) -> list[str]:

@@ -7,34 +7,30 @@ from subprocess import TimeoutExpired
 from typing import Any, Callable
 
 from .. import fallback, judge
-from ..common.fencing import Fencing
+from ..common.fencing import DISK_UNKNOWN
 from ..common.programs import command_within
 from ..common.questions import json_read
 from ..common.quorum import YES, predict
 from ..common.sides import HOME
+from ..common.words import either, some
 from ..denial import denial_find
 from ..findings import TOO_SLOW, Findings, best, library_problems
 from ..forecast import Forecast
 from ..options import Options
-from ..picture import picture_make, renamings
-from ..settings import OWN_KEYS, WITNESS, WITNESS_PREFERRED, Node, Settings
+from ..picture import picture_make
+from ..settings import OWN_KEYS, WITNESS, Node, Settings
 from . import proxmox, remarks, unloaded
-from .unchecked import MORE_TIME, Unchecked, name_problems
+from .pacemaker import Pacemaker
+from .unchecked import MORE_TIME, Unchecked, is_foreign, name_problems
 
 Report = dict[str, Any]
 PREDICT_S = 0.2
-STATES = {"apart": "runs, but is outside the partition.",
-          "hung": "has a daemon that does not answer."}
 SYNC = "Use 'corosync-setup sync'."
 
 
 def _settings(file: Settings) -> dict[str, str]:
     return {key: value for key, value in {**file.all, **file.flat()}.items()
             if not (OWN_KEYS.fullmatch(key) or key.startswith("nodelist.") or key == "totem.key")}
-
-
-def some(words: list[str]) -> str:
-    return ", ".join(words[:4]) + f" and {len(words) - 4} more" * (len(words) > 4)
 
 
 def _preferred(plan: Report) -> dict[tuple[int, int], str]:
@@ -66,8 +62,8 @@ class Verdict:
                  line: Callable[..., str] = Options().line) -> None:
         self.line = line
         self.problems: list[str] = []
+        self.gaps: list[str] = []       # the answers that are missing
         self.found = {number: self._identified(number, found[number], nodes) for number in nodes}
-        self.not_checked: list[str] = []
         members = {number for each in self.found.values() for number in each.view().members}
         self.unchecked = {number: Unchecked(each, number in members)
                           for number, each in self.found.items() if each.answers}
@@ -83,7 +79,7 @@ class Verdict:
         self.picture = picture_make(self.names, self.found, self.view, self.source,
                                     Forecast(self._prediction))
         self.unloaded_dangers = self._unloaded_dangers()
-        self.renamed = renamings(self.picture.pacemaker_names, self.file) if self.file else []
+        self.pacemaker = Pacemaker(self.picture, self.found, self.file, line)
 
     def _unloaded_dangers(self) -> list[str]:
         is_judged = self.source in self.names.keys() & self.view.members.keys()
@@ -147,35 +143,60 @@ class Verdict:
             for text in sentences.get(number, []):
                 groups.setdefault(text, []).append(name)
         return [text.replace("{} has", "{} have" if names[1:] else "{} has")
+                .replace("If {} fails", f"If {either(names)} fails")
                 .replace("{}", some(names), 1) for text, names in groups.items()]
+
+    def _obstacle(self, number: int) -> str:
+        """Returns a clause that says why the daemon of this node cannot be a member, if known."""
+        def version(number: int) -> str | None:
+            return self.found[number].version("running") or self.found[number].version("installed")
+
+        picture, own = self.picture, version(number)
+        usual = next(filter(None, map(version, picture.members)), None)
+        if own and usual and is_foreign(own) != is_foreign(usual):
+            return (f"it runs corosync {own} and the members run {usual}. The cluster executive "
+                    "and Corosync 3 cannot form a cluster together")
+        if picture.key and picture.machines[number].key not in ("", picture.key):
+            return "it has another secret key"
+        if not picture.machines[number].rules.hears(picture.rules):
+            return "its corosync.conf has another cluster name, cipher, transport, address or port"
+        return ""
+
+    def _state_check(self, number: int, state: str) -> None:
+        """The members know that a node is absent.  A member's late answer may be only load."""
+        found, name = self.found[number], self.names[number]
+        is_member = number in self.view.members
+        if not found.answers and is_member:
+            self.gaps.append(f"{name} is a member, but cannot be asked: {found.error}")
+        elif not found.answers:
+            self.problems.append(f"{name} is not a member, and cannot be asked: {found.error}")
+        elif state == "hung":
+            (self.gaps if is_member else self.problems).append(
+                f"corosync on {name} does not respond. It hangs, or the machine is overloaded.")
+        elif state == "apart":
+            why = self._obstacle(number)
+            self.problems.append(f"{name} is in a separate partition" + (
+                f", because {why}." if why else ". See there: journalctl -u corosync"))
+        elif state == "unreachable":
+            self.problems.append(f"{name} is not a member.")
 
     def _node(self, number: int) -> Report:
         found, name, state = self.found[number], self.names[number], self._state(number)
         installed, running = found.version("installed"), found.version("running")
         is_compared = "key" in found.answers and bool(found.file or found.failed("keys"))
-        if not found.answers:
-            self.problems.append(f"{name} {'is a member, but ' * (state == 'member')}cannot be "
-                                 f"asked: {found.error}")
-        elif state == "stopped":
-            # Pacemaker would fence the nodes that do not start with this one.
-            stopped = [self.names[n] for n in self.names if self._state(n) == "stopped"]
-            self.problems.append(f"{name} has no daemon. Run: {self.line('start', *stopped)}")
-        elif state in STATES:
-            self.problems.append(f"{name} {STATES[state]}")
+        self._state_check(number, state)
         if running and installed and running != installed:
-            self.problems.append(f"{name} has {installed} installed, but still runs {running}.")
+            self.problems.append(f"{name} has {installed} installed, but still runs {running}. "
+                                 "Restart corosync there.")
         self.problems += library_problems(name, found.text("libraries"))
         return {"id": number, "name": name, "state": state, "reached": bool(found.answers),
-                "compared": is_compared,
+                "compared": is_compared, "standby": self.picture.machines[number].is_standby,
                 "quorate": self.views[number].quorate if number in self.views else None,
                 "version": running or installed, "installed_version": installed,
                 "config_version": found.file.version if found.file else None}
 
     def _members(self) -> dict[int, Findings]:
         return {number: self.found[number] for number in self.names if number in self.view.members}
-
-    def _has_two_node(self) -> bool:
-        return any(each.has_two_node() for each in self._members().values())
 
     def _awaited(self) -> list[str]:
         """Returns the absent nodes, if the votes would be enough without wait_for_all."""
@@ -187,22 +208,54 @@ class Verdict:
         return [name for number, name in self.names.items() if number not in view.members]
 
     def _wait_text(self, awaited: list[str]) -> str:
-        origin = ", the default with two_node," if self._has_two_node() else ""
+        origin = ", the default with two_node," if self.pacemaker.has_two_node else ""
         return (f"wait_for_all{origin} withholds quorum until {some(awaited)} can join. Boot each "
                 f"missing machine, or run '{self.line('start', *awaited)}'. Cancelling the wait "
                 f"can cause a split brain, unless {some(awaited)} stays powered off until the "
                 f"network works. In that case, run on {self.names[min(self._members())]}: "
                 "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
 
-    def _pair_remarks(self, quorum: Report) -> list[str]:
-        """A device or a witness that does not help is a problem already."""
-        is_whole_pair = quorum["quorate"] and len(self.names) == len(self._members()) == 2
-        if not is_whole_pair or not self.file or quorum["failures_borne"]:
-            return []
-        if self.file.has_device or self.file.has_witness or self._has_two_node():
-            return []
-        return ["The failure of one node can cost quorum. Run 'corosync-setup witness PATH'. Or "
-                "run 'corosync-setup device add HOST'."]
+    def vital(self) -> list[str]:
+        """Returns the members after whose failure the others have no quorum."""
+        picture = self.picture
+        if picture.has_quorum and (told := picture.told):
+            return [self.names[number] for number in picture.members if number in told.vital]
+        return [self.names[number] for number in picture.members
+                if not picture.changed([number], is_member=False).has_quorum]
+
+    def _spare_check(self) -> None:
+        """Without the daemon's prediction, a missing answer could hide the witness's vote."""
+        rules, members = self.picture.rules, self._members().values()
+        is_known = (self.picture.told or not rules.has_witness
+                    or all("witness" in each.answers for each in members))
+        if not is_known or not self.view.quorate or len(members) < 2:
+            return
+        is_plain_pair = len(self.names) == 2 and not rules.device and not rules.has_witness
+        if vital := self.vital():
+            self.problems.append(
+                f"If {either(vital)} fails, the cluster loses quorum." + is_plain_pair * (
+                    " Run 'corosync-setup witness PATH'. Or run 'corosync-setup device add HOST'."))
+
+    def _is_forced(self) -> bool:
+        """Whether the members owe their quorum to other votes than those that they have loaded."""
+        view, rules = self.view, self.picture.rules
+        is_known = "loaded" in self.found.get(self.source, Findings()).answers
+        if not is_known or not view.quorate or not view.expected or not rules.votes:
+            return False
+        is_changed = view.expected < (rules.expected or rules.total) or any(
+            member.votes > rules.votes.get(number, member.votes)
+            for number, member in view.members.items())
+        return is_changed and not fallback.holds(rules, view.members, bool(view.device_votes))
+
+    def _forced_text(self) -> str:
+        loaded, rules = self.found[self.source].loaded(), self.picture.rules
+        options = [name for name in ("last_man_standing", "allow_downscale")
+                   if loaded and loaded.is_on(f"quorum.{name}")]
+        votes = sum(rules.votes.get(number, 0) for number in self.view.members)
+        return (f"Quorum is forced by {either([*options, 'corosync-quorumtool'])}. The members "
+                f"have only {votes} of the {rules.total} votes in corosync.conf, so the absent "
+                "nodes can form a second cluster. Let them rejoin, or keep them powered off and "
+                "remove them.")
 
     def _quorum(self) -> Report:
         view = self.view
@@ -211,24 +264,32 @@ class Verdict:
         hung = sum(self._state(number) == "hung" for number in self.names if number in view.members)
         has_relay = any(self.found[n].unreached() & view.members.keys() for n in self.views)
         if rivals:
-            self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
+            self.problems.append(f"Split brain: a second partition has quorum, with "
+                                 f"{some(rivals)}.")
         if not view.quorate:
             self.problems.append("No node that has answered has quorum.")
+        if is_forced := self._is_forced():
+            self.problems.append(self._forced_text())
         if awaited := self._awaited():
             self.problems.append(self._wait_text(awaited))
         return {"quorate": view.quorate, "split": bool(rivals), "members": sorted(view.members),
                 "votes": view.votes, "expected": view.expected, "needed": view.needed,
-                "waits_for": awaited,
+                "waits_for": awaited, "forced": is_forced,
                 "failures_borne": max(0, self._failures_borne() - hung - has_relay)}
 
     def _paths(self) -> list[Report]:
-        """The paths to a node that is down say nothing new."""
+        """The paths to a node that is down or that cannot join say nothing new."""
+        def counts(number: int) -> bool:
+            state = self._state(number)
+            return state == "member" or (state == "apart" and not self._obstacle(number))
+
         paths = [{"from": name, "to": self.names[to], "link": link, "fault": fault}
                  for number, name in self.names.items()
                  for to, link, fault in self.found[number].paths()
-                 if to in self.names and self._state(to) in ("member", "apart")]
+                 if to in self.names and counts(to) and counts(number)]
         if paths:
-            self.problems.append("Paths between the nodes are bad.")
+            self.problems.append("A network link between the nodes is down or loses packets, or a "
+                                 "node is degraded. The row 'Bad paths' has the details.")
         return paths
 
     def _device(self) -> Report | None:
@@ -242,11 +303,11 @@ class Verdict:
                 "voting" if self.view.members[number].has_device_vote else
                 "stopped" if found.failed("device") else "not voting")
         stopped = [name for name in states if states[name] == "stopped"]
-        for state, advice in (("disconnected", "Check corosync-qnetd and the way to it."),
+        for state, advice in (("disconnected", "Check corosync-qnetd and the network to it."),
                               ("stopped", f"Run: {self.line('start', *stopped)}"),
                               ("not voting", "See there: journalctl -u corosync-qdevice")):
             if names := [name for name in states if states[name] == state]:
-                self.problems.append(f"The device is {state} on {some(names)}. {advice}")
+                self.problems.append(f"The quorum device is {state} on {some(names)}. {advice}")
         view, told = self.view, self.picture.told
         return {"host": self.file.keys.get("quorum.device.net.host"),
                 "algorithm": self.file.keys.get("quorum.device.net.algorithm", "ffsplit"),
@@ -275,7 +336,7 @@ class Verdict:
 
     def _loading(self, found: Findings) -> str:
         """Returns the advice for a file that is not in use.  A danger has its own remedy."""
-        if self.unloaded_dangers or self.renamed:
+        if self.unloaded_dangers or self.pacemaker.renamed:
             return ""
         needs_restart = any(need != "reload" for need in found.pending().values())
         return f" Run: {self.line('restart' if needs_restart else 'sync')}"
@@ -297,12 +358,15 @@ class Verdict:
             fault, problem = "differs", "is not in the node list of the others."
         elif found.file and self.file and (keys := sorted(
                 dict(_settings(self.file).items() ^ _settings(found.file).items()))):
-            fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
-                                         f"{some(keys)}. {self._sync_advice()}")
+            fault, problem = "differs", ("has a corosync.conf that differs from that of "
+                                         f"{self.names.get(self.source)} in {some(keys)}. "
+                                         + self._sync_advice())
         elif keys := list(found.pending()):
-            fault, problem = "not in use", f"has not loaded {some(keys)}.{self._loading(found)}"
+            fault, problem = "not in use", (f"has not loaded {some(keys)} from its corosync.conf."
+                                            + self._loading(found))
         elif found.is_invalid():
-            fault, problem = "invalid", "could not start with its files. Run there: corosync -t"
+            fault, problem = "invalid", ("could not start again with its corosync.conf and key. "
+                                         "Run there: corosync -t")
         elif found.file and self.file and found.file.text != self.file.text:
             fault, problem = "differs only in its text", ""
         else:
@@ -320,88 +384,27 @@ class Verdict:
         usual = max(used, key=used.count, default=None)
         faults = [{"node": self.names[number], "fault": "differs" if secret else "missing"}
                   for number, secret in secrets.items() if secret != usual]
-        if faults:
-            self.problems.append(f"The key of {some([fault['node'] for fault in faults])} is not "
-                                 f"that of the others. {SYNC}")
+        for kind, text in ("differs", "differs from that of the others"), ("missing", "is missing"):
+            if names := [each["node"] for each in faults if each["fault"] == kind]:
+                self.problems.append(f"The secret key of {some(names)} {text}."
+                                     + (f" {SYNC}" if usual else self._new_key_advice(secrets)))
         return faults
 
-    def _pacemaker_check(self) -> None:
-        facts = {number: each for number in self.names if (each := self.found[number].fencing())
-                 and "systemctl" not in each.failed + each.missing}
-        is_used = any(each.runs for each in facts.values())
-        if stopping := [self.names[number] for number, each in facts.items() if each.is_stopping]:
-            self.problems.append(f"Pacemaker is still stopping on {some(stopping)}.")
-        if stopped := [self.names[number] for number, each in facts.items()
-                       if number in self.view.members and each.installed and not each.runs
-                       and not each.is_stopping and (is_used or each.enabled)]:
-            self.problems.append(f"Pacemaker is stopped on {some(stopped)}. Run: "
-                                 + self.line("start", *stopped))
-        if is_used and self.file and not self.file.has_provider:
-            self.problems.append("corosync.conf has no quorum provider, which Pacemaker needs. "
-                                 "Write 'provider: corosync_votequorum' in the section quorum.")
-        self._maintenance_check([each for each in facts.values() if each.runs])
-        members = {number: each for number, each in facts.items() if number in self.view.members}
-        if self.file and self.file.has_witness:
-            self._preference_check(self.file, members)
-        elif members and self._has_two_node():
-            self._two_node_check(members)
-        if self.file:
-            self._names_check(self.file)
-
-    def _maintenance_check(self, managers: list[Fencing]) -> None:
-        maintained = [name for number, name in self.names.items()
-                      if any(str(number) in each.maintained for each in managers)]
-        if any(each.in_maintenance for each in managers):
-            self.problems.append("Pacemaker is in maintenance, and recovers no resource.")
-        elif maintained:
-            self.problems.append(f"Pacemaker is in maintenance on {some(maintained)}, and recovers "
-                                 "no resource there.")
-
-    def _names_check(self, file: Settings) -> None:
-        """A renamed node writes its new name into the CIB, but other controllers keep the old."""
-        stale = {text: None for each in self._members().values()
-                 for text in renamings(each.read("controller") or {}, file)}
-        if self.renamed:
-            self.problems.append(
-                f"corosync.conf renames {some(self.renamed)}, so Pacemaker may recover no "
-                f"resource. Restore the name in all files, and run '{self.line('sync')}'. RENAMING "
-                "A NODE in corosync-setup(8) has the safe procedure.")
-        elif stale:
-            self.problems.append(
-                f"Pacemaker has both names since the change of {some([*stale])}, so it may recover "
-                "no resource. RENAMING A NODE in corosync-setup(8) describes the repair.")
-
-    def _preference_check(self, file: Settings, members: dict[int, Fencing]) -> None:
-        named = file.keys.get(WITNESS_PREFERRED, "")
-        preferred = int(named) if named.isdecimal() else min(file.votes)
-        serving = [number for number, each in members.items()
-                   if each.runs and not self.picture.machines[number].is_standby]
-        if not serving or preferred in serving or preferred not in members:
-            return
-        name = self.names[preferred]
-        if members[preferred].runs:
-            fault, remedy = "which is in standby", "End its standby"
-        else:
-            state = "stopping" if members[preferred].is_stopping else "stopped"
-            fault, remedy = f"where Pacemaker is {state}", f"Run '{self.line('start', name)}'"
-        other = self.line("witness", "--preferred", self.names[serving[0]], file.keys[WITNESS])
-        self.problems.append(f"The witness prefers {name}, {fault}, so a split can stop all "
-                             f"resources. {remedy}. Or run '{other}'.")
-
-    def _two_node_check(self, members: dict[int, Fencing]) -> None:
-        managers = [each for each in members.values() if each.runs]
-        if not managers:
-            self.not_checked.append("Fencing, because Pacemaker does not run. two_node needs it, "
-                                    "as both nodes keep quorum after a split.")
-        elif any(each.lacks_fencing for each in managers):
-            self.problems.append("With two_node, both nodes keep quorum after a split, but "
-                                 "Pacemaker has no fencing. Configure a fence device, and enable "
-                                 "fencing.")
+    def _new_key_advice(self, secrets: dict[int, str]) -> str:
+        """sync cannot help, because the members have no key that it could copy."""
+        if not self.view.members:
+            return (" Run corosync-keygen on one node, and then "
+                    f"'{self.line('sync', '--from', 'NODE')}' with its name.")
+        are_known = secrets.keys() >= self.view.members.keys()
+        return f" To make a new one, run: {self.line('key')}" * are_known
 
     def _dangers_check(self) -> None:
         picture = self.picture
         knows_key = "key" in self.found.get(self.source, Findings()).answers
-        skipped = ["no quorum"] + ["absent nodes"] * (not knows_key)
+        disks = [each.fencing for each in self.unchecked.values()
+                 if each.fencing.disk_s == DISK_UNKNOWN]
+        skipped = (["no quorum"] + ["absent nodes"] * (not knows_key)
+                   + ["sbd disk unknown"] * all(each.is_disk_late for each in disks))
         found = [each for each in judge.dangers(picture) if each.kind not in skipped]
         self.problems += [each.text for each in found]
         if picture.fences and all(each.kind != "fence of unlisted node" for each in found):
@@ -409,42 +412,63 @@ class Verdict:
                               f"start of the cluster can fence it. {node.remedy}"
                               for node in picture.unlisted]
 
+    def _host_gaps(self) -> list[str]:
+        return self._merged({number: each.gaps() for number, each in self.unchecked.items()})
+
+    def _nodes(self) -> list[Report]:
+        nodes = [self._node(number) for number in self.names]
+        # Pacemaker would fence the nodes that do not start together with the first one.
+        if stopped := [node["name"] for node in nodes if node["state"] == "stopped"]:
+            self.problems.append(f"corosync is not running on {some(stopped)}. Run: "
+                                 + self.line("start", *stopped))
+        denials = [denial_find(self.found[number].error) for number in self.names]
+        self.gaps += sorted({each.remedy for each in denials if each})
+        if len({node["version"] for node in nodes} - {None}) > 1:
+            self.problems.append("The nodes have different versions.")
+        return nodes
+
+    def _remarks(self) -> list[str]:
+        loaded = self.found[self.source].loaded() if self.file and len(self.names) > 1 else None
+        return [*self.pacemaker.remarks(), *(remarks.of_settings(loaded) if loaded else ()),
+                *self._merged({n: remarks.of_host(each) for n, each in self.found.items()})]
+
+    def _without_members(self, silent: list[str]) -> Report:
+        has_errors = any("votes" in each.unreadable for each in self.unchecked.values())
+        why = "." if has_errors else f", and {some(silent)} did not answer in time. {MORE_TIME}"
+        return {"status": "unknown", "problems": [f"No daemon has reported its members{why}",
+                                                  *self.problems, *self._host_gaps()]}
+
     def report(self) -> Report:
         if any("switch" in each.answers for each in self.found.values()):
             self.problems.append("A switch is not finished. When all nodes are up, run "
                                  f"'/{HOME}/corosync-setup switch', or the same with --back.")
+        self.problems += self._merged({n: name_problems(each) or _address_changes(each)
+                                       for n, each in self.found.items()})
         silent = [name for number, name in self.names.items()
                   if "votes" not in (found := self.found[number]).answers
                   and (found.answers or found.error == TOO_SLOW)]
-        gaps = self._merged({number: each.problems() for number, each in self.unchecked.items()})
         if silent and not self.views:
-            has_errors = any("votes" in each.unreadable for each in self.unchecked.values())
-            why = "." if has_errors else f", and {some(silent)} did not answer in time. {MORE_TIME}"
-            return {"status": "unknown",
-                    "problems": [f"No daemon has told its members{why}", *self.problems, *gaps]}
-        quorum, nodes = self._quorum(), [self._node(number) for number in self.names]
-        denials = [denial_find(self.found[number].error) for number in self.names]
-        self.problems += sorted({each.remedy for each in denials if each})
-        self.problems += self.unloaded_dangers + gaps
-        self.not_checked += self._merged({n: each.remarks() for n, each in self.unchecked.items()})
-        self.problems += self._merged({n: _address_changes(each) for n, each in self.found.items()
-                                       if not name_problems(each)})
-        if len({node["version"] for node in nodes} - {None}) > 1:
-            self.problems.append("The nodes have different versions.")
+            return self._without_members(silent)
+        quorum, nodes = self._quorum(), self._nodes()
+        self.problems += self.unloaded_dangers
         parts = {"cluster": self.file.keys.get("totem.cluster_name") if self.file else None,
                  "quorum": quorum, "nodes": nodes, "bad_paths": self._paths(),
                  "device": self._device(), "files": list(filter(None, map(self._file, self.names))),
                  "keys": self._keys()}
         if witness := self._witness():
             parts["witness"] = witness
-        self._pacemaker_check()
+        self._spare_check()
+        self.problems += self.pacemaker.problems()
         self._dangers_check()
-        notes = self._pair_remarks(quorum) + self._merged(
-            {number: remarks.of_host(each) for number, each in self.found.items()})
-        if self.picture.is_proxmox:
-            self.problems = [*map(proxmox.without_advice, self.problems)]
-            notes = [*map(proxmox.without_advice, notes)]
+        for sentences in self.pacemaker.node_problems():
+            self.problems += self._merged(sentences)
         level = ("critical" if quorum["split"] or not quorum["quorate"] else
-                 "warning" if self.problems else "ok")
-        return {"status": level, "problems": self.problems, **parts, "remarks": notes,
-                "not_checked": self.not_checked}
+                 "warning" if self.problems else
+                 "unknown" if self.gaps or self._host_gaps() else "ok")
+        problems, notes = self.problems + self.gaps + self._host_gaps(), self._remarks()
+        if self.picture.is_proxmox:
+            problems = [*map(proxmox.without_advice, problems)]
+            notes = [*map(proxmox.without_advice, notes)]
+        skipped = self._merged({n: each.remarks() for n, each in self.unchecked.items()})
+        return {"status": level, "problems": problems, **parts, "remarks": notes,
+                "not_checked": [*skipped, *self.pacemaker.not_checked()]}
