@@ -19,8 +19,8 @@ from typing import Iterator
 from matrix_model import Cluster
 
 # For these disturbances, status must report a problem with such words.
-FINDINGS = {"votes": "expected_votes", "address": "_addr", "port": "mcastport", "closed": "Paths",
-            "stopped": "has no daemon", "absent": "cannot be asked", "outside": "outside",
+FINDINGS = {"votes": "expected_votes", "address": "_addr", "port": "mcastport", "closed": "link",
+            "stopped": "is not running", "absent": "cannot be asked", "outside": "separate",
             "reverted": "lacks the member|quorum.device", "renamed": "n2.*n8|n8.*n2",
             "maintenance": "maintenance", "unmanaged": "maintenance", "preferred": "prefers n2",
             "maintained": "maintenance on n2", "cornered": "maintenance on n1"}
