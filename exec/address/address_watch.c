@@ -82,8 +82,8 @@ static void
 join_failed(int error)
 {
 	log_line(LOG_SUBSYS_NET, LOG_ERR, "The multicast group cannot be joined on the new "
-	    "interface: %s.  Other nodes may not be heard until the daemon is started again.",
-	    strerror(error));
+	    "interface: %s.  This node may receive nothing from the others until the daemon is "
+	    "restarted.", strerror(error));
 }
 
 static void
@@ -285,7 +285,7 @@ address_take(struct followed *f, struct nlmsghdr *header)
 	if (header->nlmsg_type == RTM_DELADDR)
 		f->disturbed = true;
 	else if ((message->ifa_flags & IFA_F_DADFAILED) != 0)
-		log_line(LOG_SUBSYS_NET, LOG_ERR, "Another machine of the network has the address "
+		log_line(LOG_SUBSYS_NET, LOG_ERR, "Another machine on the network has the address "
 		    "of this node.  Give each machine its own address.");
 	return true;
 }

@@ -250,8 +250,7 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 		return 0;
 	if (count > 1) {
 		why_add(why, "%zu nodes of the node list have addresses of this machine; "
-		    "totem.nodeid or the option --nodeid must say which of them this daemon is",
-		    count);
+		    "totem.nodeid or the option --nodeid must select one of them", count);
 		why_nodes(why, config, look->link, look->answers);
 		return -EINVAL;
 	}
@@ -314,13 +313,13 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 	if (node->node_id != CONFIG_UNSET)
 		(void) snprintf(id, sizeof id, " (node %" PRIu64 ")", node->node_id);
 	if (answer->count == 0) {
-		why_add(why, "our own name '%s'%s does not resolve", node->address[look->link],
+		why_add(why, "this node's name '%s'%s does not resolve", node->address[look->link],
 		    id);
 		return -EAGAIN;
 	}
 	if (!has_address(look, index, REACH_OTHERS, nullptr)) {
-		why_add(why, "our own address '%s'%s is a loopback address, which the other nodes "
-		    "cannot reach", node->address[look->link], id);
+		why_add(why, "this node's address '%s'%s is a loopback address, which the other "
+		    "nodes cannot reach", node->address[look->link], id);
 		why_hosts(why, answer);
 		why_add(why, ", and this machine has no address in their network");
 		why_ours(why, look->machine);
@@ -333,14 +332,14 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 		return -EAGAIN;
 	}
 	if (has_address(look, index, REACH_OTHERS, look->machine)) {
-		why_add(why, "our address '%s'%s is of another family than those of the other "
-		    "nodes", node->address[look->link], id);
+		why_add(why, "this node's address '%s'%s has another IP version than those of the "
+		    "other nodes", node->address[look->link], id);
 		why_nodes(why, look->config, look->link, look->answers);
 		why_add(why, "; give all nodes IPv4 addresses, or all IPv6 addresses");
 		return -EAGAIN;
 	}
-	why_add(why, "no interface that is up has our address '%s'%s", node->address[look->link],
-	    id);
+	why_add(why, "no interface that is up has this node's address '%s'%s",
+	    node->address[look->link], id);
 	why_hosts(why, answer);
 	why_ours(why, look->machine);
 	why_add(why, "; correct nodeid or the node's ring%" PRIu32 "_addr and restart, or bring "
@@ -398,7 +397,8 @@ name_compare(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 	why_add(why, ", but the host name of node '%s'",
 	    look->config->nodes[other].address[look->link]);
 	why_hosts(why, &look->answers[other]);
-	why_add(why, ".  The address counts; correct the host name or the hosts file.");
+	why_add(why, ".  The daemon identifies this node by the address; correct the host name or "
+	    "the hosts file.");
 }
 
 /* The ring must know the ids of all nodes before it begins, and the file does not give this one. */
@@ -438,8 +438,8 @@ ids_check(const struct look *look, const struct local_found *found, char why[LOC
 			why_hosts(why, &look->first_answers[j]);
 			why_add(why, " and '%s'", config_node_address(&config->nodes[i]));
 			why_hosts(why, &look->first_answers[i]);
-			why_add(why, " have one id, %" PRIu32 "; correct an address, or give each "
-			    "node a nodeid", ids[i]);
+			why_add(why, " have the same id, %" PRIu32 "; correct an address, or give "
+			    "each node a nodeid", ids[i]);
 			return -EAGAIN;
 		}
 	}

@@ -185,7 +185,7 @@ local_check(const struct config *config, const char *file, const char *state_dir
 	*ret_check = c;
 	if (c == nullptr) {
 		config_report(reports, CONFIG_WARNING, file, 0, "this machine's addresses were not "
-		    "looked at: %s", strerror(ENOMEM));
+		    "checked: %s", strerror(ENOMEM));
 		return 0;
 	}
 	c->config = config;

@@ -123,8 +123,8 @@ local_self_is_refuted(const struct config *config, const struct machine *machine
 		if ((signs_of(config, machine, answers, i)
 		    & ((signs & SIGN_SHARED) != 0 ? SIGN_OWN : SIGN_OWN | SIGN_SHARED)) == 0)
 			continue;
-		(void) snprintf(why, LOCAL_WHY_MAX, "this machine was taken for node '%.200s', but "
-		    "has an address of node '%.200s'; correct its host name, --nodeid or the "
+		(void) snprintf(why, LOCAL_WHY_MAX, "this machine was identified as node '%.200s', "
+		    "but has an address of node '%.200s'; correct its host name, --nodeid or the "
 		    "address", name, config_node_address(&config->nodes[i]));
 		return true;
 	}

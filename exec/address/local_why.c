@@ -134,7 +134,7 @@ why_family_absent(char why[LOCAL_WHY_MAX], const struct net_address *wanted,
 	char text[INET6_ADDRSTRLEN];
 	bool v4 = wanted->sa.any.sa_family == AF_INET;
 
-	why_add(why, " has the IPv%c address %s, which the ring uses, but this machine lacks it",
+	why_add(why, " has the IPv%c address %s, which the cluster uses, but this machine lacks it",
 	    v4 ? '4' : '6', net_address_text(wanted, text, sizeof text));
 	why_ours(why, machine);
 	why_add(why, "; add this address, or set ip_version: ipv%c in the section totem on all "
@@ -178,7 +178,7 @@ why_peer(char why[LOCAL_WHY_MAX], const struct config *config,
 		why_hosts(why, answer);
 		why_add(why, " and '%s'", config->nodes[other].address[found->link]);
 		why_hosts(why, &answers[other]);
-		why_add(why, " are two nodes, but have one address; correct one of them");
+		why_add(why, " are two nodes, but have the same address; correct one of them");
 		return true;
 	}
 	for (size_t i = 0; i < answer->count; i++) {
@@ -213,8 +213,8 @@ why_group(char why[LOCAL_WHY_MAX], const struct config *config, const struct loc
 	local_multicast(config, found->link, family, &group);
 	if (group.sa.any.sa_family == family)
 		return false;
-	why_add(why, "this node's address %s is an IPv%c address, but %s, where frames are sent "
-	    "to, is an IPv%c address; allowed: addresses of one family, or totem.ip_version: ipv%c",
+	why_add(why, "this node's address %s is an IPv%c address, but the multicast address %s is "
+	    "an IPv%c address; allowed: addresses of one family, or totem.ip_version: ipv%c",
 	    net_address_text(&found->address, ours, sizeof ours), family == AF_INET ? '4' : '6',
 	    net_address_text(&group, theirs, sizeof theirs), family == AF_INET ? '6' : '4',
 	    family == AF_INET ? '6' : '4');

@@ -197,7 +197,7 @@ released_find(struct choosing *c, const struct local_found *proof)
 		return;
 	if (machine_has(in->machine, &found.address)->tentative) {
 		why[0] = '\0';
-		why_add(why, "the kernel looks for another machine with it");
+		why_add(why, "the kernel is still checking it for duplicates");
 	} else if (why_group(group, in->config, &found)) {
 		memcpy(why, group, sizeof group);
 	} else {

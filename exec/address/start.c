@@ -42,8 +42,8 @@ timer_set(struct start *s)
 	if (r < 0 && !s->begun)
 		fail(s, r, strerror(-r));
 	else if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_ERR, "Names that did not resolve are not asked for "
-		    "again: %s", strerror(-r));
+		log_line(LOG_SUBSYS_NET, LOG_ERR, "The daemon cannot retry the lookup of names "
+		    "that did not resolve: %s", strerror(-r));
 }
 
 /* --- the further links ----------------------------------------------------------------------- */
@@ -165,8 +165,8 @@ start_link_prefer(struct start *s, uint32_t number, const struct net_address *lo
 	for (size_t i = 1; s->begun && i < link->count; i++) {
 		if (!net_address_equal(&link->local[i].address, local))
 			continue;
-		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The other nodes know this one at %s, port "
-		    "%u, so link %" PRIu32 " uses that.",
+		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The other nodes send to this node at %s, "
+		    "port %u, so link %" PRIu32 " uses that address.",
 		    net_address_text(local, text, sizeof text), resolve_port(local), number);
 		link->local[0] = link->local[i];
 		plan_renew(s, /* has_changed= */ true);
@@ -238,7 +238,7 @@ port_wait(struct start *s, const char *why)
 {
 	if (s->port_until == 0) {
 		s->port_until = s->tick_count + PORT_TICKS;
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Another program has the port: %s; trying "
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Another program uses the port: %s; trying "
 		    "again for %u s.", why, (unsigned int) (PORT_TICKS * TICK_NS / SEC_NS));
 	}
 	return s->tick_count < s->port_until;
@@ -268,8 +268,9 @@ begin(struct start *s, char why[LOCAL_WHY_MAX])
 	}
 	(void) net_address_text(&local->address, text, sizeof text);
 	if (r == -EADDRNOTAVAIL && local->address.sa.any.sa_family == AF_INET6)
-		why_add(why, "the kernel does not allow the address %s yet; it looks for another "
-		    "machine that has it ('ip address' shows 'dadfailed' if there is one)", text);
+		why_add(why, "the kernel does not allow the address %s yet; it is checking whether "
+		    "another machine has it ('ip address' shows 'dadfailed' if there is one)",
+		    text);
 	else
 		why_add(why, "address %s, port %u: %s", text, resolve_port(&local->address),
 		    strerror(-r));

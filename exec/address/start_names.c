@@ -113,7 +113,7 @@ own_say(const struct start *s, uint32_t link, const struct resolve_answer *answe
 			return;
 	if (other != nullptr)
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The name '%s' now resolves to %s, but this "
-		    "node stays at %s. Restart corosync before you remove that address.",
+		    "node still uses %s. Restart corosync before you remove that address.",
 		    answer->name, net_address_text(other, now, sizeof now),
 		    net_address_text(own, before, sizeof before));
 }

@@ -213,10 +213,10 @@ start_nodes_check(struct start *s, struct config *next, const struct start_looku
 	cs_assert(s->begun);
 	*ret_line = 0;
 	if ((next->node_count == 0) != (s->config->node_count == 0)) {
-		(void) snprintf(why, LOCAL_WHY_MAX, "a cluster %s a node list cannot get %s while "
-		    "it runs; stop all daemons and start them with the new file, or take the "
-		    "change back", next->node_count == 0 ? "with" : "without",
-		    next->node_count == 0 ? "rid of it" : "one");
+		(void) snprintf(why, LOCAL_WHY_MAX, "a cluster %s a node list cannot %s while it "
+		    "runs; stop all daemons and start them with the new file, or revert the change",
+		    next->node_count == 0 ? "with" : "without",
+		    next->node_count == 0 ? "drop it" : "add one");
 		return -EINVAL;
 	}
 	if (start_room(s, next) < 0) {

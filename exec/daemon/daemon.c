@@ -68,13 +68,14 @@ promises_begin(struct daemon *d)
 		return;
 	r = promises_open(&d->promises, d->instance.run_dir, d->instance.state_dir);
 	if (r < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The leases that this node grants cannot be "
-		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The quorum leases that this node grants "
+		    "cannot be stored in a file: %s.  After a restart, it may take longer to "
+		    "become quorate.", strerror(-r));
 	else if (d->promises.is_blank && !d->promises.has_found)
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases that this "
-		    "node has granted.  Unless all nodes of the node list are present, its vote "
-		    "therefore counts only after the time that a node may be silent with "
-		    "patience.");
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases by which "
+		    "this node has committed its vote, which is normal at the first start.  Its "
+		    "vote counts as soon as all nodes of the node list are present, or else when "
+		    "the extended failure timeout has passed once.");
 }
 
 static int
@@ -118,7 +119,7 @@ on_begin(void *host, uint32_t node_id)
 	config.totem.peer_count = plan.node_count;
 	r = shell_new(&config, &d->shell);
 	if (r == -EADDRINUSE && d->ready_fd >= 0 && !d->port_told)
-		fprintf(stderr, "corosync: another program has the port; trying again\n");
+		fprintf(stderr, "corosync: another program uses the port; trying again\n");
 	d->port_told = r == -EADDRINUSE;
 	if (r < 0) {
 		daemon_engines_wait(d);
@@ -127,7 +128,7 @@ on_begin(void *host, uint32_t node_id)
 	/* An outdated pmxcfs would accept writes beside a node that has not waited for its own. */
 	if (d->config.on_proxmox)
 		totem_strict_start_set(shell_totem(d->shell));
-	notify_status("waiting for the first ring");
+	notify_status("forming the first membership");
 	d->config.node_id = node_id;
 	silences_file_own(config.totem.cluster_hash ^ node_id);
 	daemon_links_follow(d);
@@ -139,8 +140,8 @@ on_begin(void *host, uint32_t node_id)
 	free(d->config_text);
 	d->config_text = nullptr;
 	if (r < 0) {
-		daemon_refuse(d, PROCESS_EXIT_FATAL, "the keys of the configuration: %s",
-		    strerror(-r));
+		daemon_refuse(d, PROCESS_EXIT_FATAL, "the configuration cannot be loaded into "
+		    "cmap: %s", strerror(-r));
 		return 0;
 	}
 	if (daemon_engines_begin(d) < 0)
@@ -179,7 +180,7 @@ on_waiting(void *host, const char *why)
 	struct daemon *d = host;
 
 	if (d->ready_fd >= 0)
-		fprintf(stderr, "corosync: waiting: %s; it goes on by itself\n", why);
+		fprintf(stderr, "corosync: waiting: %s; the daemon continues automatically\n", why);
 	daemon_engines_wait(d);
 	process_ready(&d->ready_fd);
 	notify_status(why);
@@ -189,7 +190,7 @@ static const char *
 failure_hint(int error)
 {
 	if (error == -EADDRINUSE)
-		return " (another program has the port)";
+		return " (another program uses the port)";
 	if (error == -EOPNOTSUPP)
 		return " (its interface is loopback, or has no multicast: IPv6 multicast does not "
 		    "work there; allowed: transport udpu, or an IPv4 address)";
@@ -258,7 +259,8 @@ daemon_run(struct daemon *d)
 	d->store = kv_new(KV_CLIENT_BYTES_MAX);
 	if (d->loop == nullptr || d->store == nullptr || daemon_signals_begin(d) < 0
 	    || blackbox_begin(d) < 0 || daemon_patience_begin(d) < 0) {
-		log_line(LOG_SUBSYS_MAIN, LOG_CRIT, "Cannot start: no main loop");
+		log_line(LOG_SUBSYS_MAIN, LOG_CRIT, "Cannot start: the main loop cannot be "
+		    "created");
 		return PROCESS_EXIT_FATAL;
 	}
 	loop_room_make(d->loop);

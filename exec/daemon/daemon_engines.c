@@ -67,7 +67,7 @@ on_fail(void *host, const char *engine, const char *why)
 	int len;
 
 	process_end_begin(FAIL_SECONDS);
-	len = snprintf(text, sizeof text, "corosync: engine %s: %s; this node ends with status "
+	len = snprintf(text, sizeof text, "corosync: engine %s: %s; the daemon exits with status "
 	    "%d\n", engine, why, (int) PROCESS_EXIT_FATAL);
 	/* First, as it needs no memory; then what waits to be written, if a disk lets us. */
 	if (len > 0)
@@ -227,18 +227,18 @@ daemon_engines_begin(struct daemon *d)
 		r = r < 0 ? r : engines_ring_begin(d->engines, &config);
 	}
 	if (r < 0) {
-		daemon_refuse(d, PROCESS_EXIT_SERVICES, "the engines of %s: %s", config.directory,
-		    strerror(-r));
+		daemon_refuse(d, PROCESS_EXIT_SERVICES, "the service engines in %s cannot be "
+		    "started: %s", config.directory, strerror(-r));
 		return r;
 	}
 	/* Each part of a divided cluster would provide service. */
 	if (d->config.quorum_provider[0] != '\0' && !engines_have_provider(d->engines)) {
-		daemon_refuse(d, PROCESS_EXIT_SERVICES, "no engine of %s has started as the quorum "
-		    "provider %s", config.directory, d->config.quorum_provider);
+		daemon_refuse(d, PROCESS_EXIT_SERVICES, "no service engine in %s has started as "
+		    "the quorum provider %s", config.directory, d->config.quorum_provider);
 		return -ENOENT;
 	}
 	if (engines_count(d->engines) == 0)
-		log_line(LOG_SUBSYS_SERV, LOG_WARNING, "No engine was found in %s: "
-		    "there is no service for programs.", config.directory);
+		log_line(LOG_SUBSYS_SERV, LOG_WARNING, "No service engine was found in %s, so "
+		    "programs cannot use this daemon.", config.directory);
 	return r;
 }

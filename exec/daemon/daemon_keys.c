@@ -46,8 +46,9 @@ item_store(void *store, const struct config_item *item)
 	    : kv_set(store, KV_DAEMON, item->key,
 	    &(struct cs_value) { type, &number, integer_size(type) });
 	if (r == -ENAMETOOLONG) {
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Programs do not see the key '%s' of the "
-		    "configuration: a key has 3 to 255 letters, digits and . _ - / :", item->key);
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The configuration key '%s' is not available "
+		    "in cmap: a key name must have 3 to 255 letters, digits and . _ - / :",
+		    item->key);
 		return 0;
 	}
 	return r;

@@ -205,8 +205,8 @@ daemon_links_follow(struct daemon *d)
 	}
 	r = needed ? address_watch_new(&config, &d->address_watch) : 0;
 	if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Changes of this machine's addresses are not "
-		    "followed: %s", strerror(-r));
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The daemon cannot watch for changes of this "
+		    "machine's addresses: %s", strerror(-r));
 }
 
 /* --- the log --------------------------------------------------------------------------------- */

@@ -116,9 +116,10 @@ sbd_disk_check(struct daemon *d)
 
 	if (ms > sbd_disk.margin_ms && ms != sbd_disk.warned_ms)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "A resource can run twice if this node "
-		    "loses the network and the disk of sbd.  The silence or witness_timeout needs "
-		    "a msgwait that exceeds sbd's watchdog by %" PRIu64 " ms, and the disk has %"
-		    PRIu64 " ms.", ms, sbd_disk.margin_ms);
+		    "loses both the network and sbd's disk.  With this failure timeout or "
+		    "witness_timeout, sbd's msgwait must exceed its watchdog timeout by "
+		    "%" PRIu64 " ms, but the disk's header allows only %" PRIu64 " ms.  Raise "
+		    "msgwait.", ms, sbd_disk.margin_ms);
 	sbd_disk.warned_ms = ms;
 }
 
@@ -162,7 +163,7 @@ sbd_was_read(void *owner, void *job)
 		return;
 	if (reading->has_disk && !reading->has_margin)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The disk of sbd cannot be read, so its "
-		    "times are not checked.");
+		    "timeouts are not checked.");
 	sbd_disk.is_known = reading->has_margin;
 	sbd_disk.margin_ms = reading->margin_ms;
 	sbd_disk_check(d);

@@ -148,7 +148,7 @@ daemon_key_load(const struct config *config, struct crypto **ret_key, char why[K
 		wanted.key_len = (size_t) r;
 		r = crypto_new(&wanted, ret_key);
 		if (r < 0)
-			(void) snprintf(why, KEY_FILE_WHY_MAX, "NSS cannot encrypt frames: %s",
+			(void) snprintf(why, KEY_FILE_WHY_MAX, "NSS cannot encrypt packets: %s",
 			    strerror(-r));
 	}
 	explicit_bzero(key, sizeof key);
@@ -194,8 +194,8 @@ daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 	if (d->config.cipher == CONFIG_CIPHER_NONE) {
 		if (!config_is_on_loopback(&d->config))
 			log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The configuration turns encryption "
-			    "off, so anybody on the network can read and forge frames.  To encrypt "
-			    "them, see corosync-keygen(8).");
+			    "off, so anybody on the network can read and forge the cluster's "
+			    "packets.  To encrypt them, see corosync-keygen(8).");
 		return 0;
 	}
 	if (is_exposed(d))
@@ -204,7 +204,8 @@ daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 	key_protect(&d->config);
 	r = daemon_key_load(&d->config, &d->keys.own, why);
 	if (r == 0 && why[0] != '\0')
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The secret is not safe: %s", why);
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The encryption key is not protected: %s",
+		    why);
 	explicit_bzero(d->config.sealing.key, sizeof d->config.sealing.key);
 	return r;
 }

@@ -16,7 +16,7 @@
 #include "exec/state/storage.h"
 
 /* How numbers stay unique without what the disk should know. */
-#define FROM_CLOCK	"Ring numbers continue from the system clock, so none is used twice."
+#define FROM_CLOCK	"Ring ids continue from the system clock, so none is used twice."
 
 void
 daemon_on_storage(void *host, int error)
@@ -24,21 +24,20 @@ daemon_on_storage(void *host, int error)
 	const struct daemon *d = host;
 
 	if (error == -EINPROGRESS)
-		log_line(LOG_SUBSYS_STATE, LOG_WARNING, "The ring number is being written to %s"
-		    " for more than %u s: the disk is slow or hangs.  Meanwhile this "
-		    "node cannot join a new ring, and nodes that start may have to wait.",
-		    d->instance.state_dir,
+		log_line(LOG_SUBSYS_STATE, LOG_WARNING, "Writing the ring id to %s has taken more "
+		    "than %u s: the disk is slow or hangs.  Meanwhile this node cannot join a new "
+		    "membership, and nodes that start may have to wait.", d->instance.state_dir,
 		    (unsigned int) (STORAGE_SLOW_NS / 1000000000));
 	else if (error == -ETIME)
-		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The write of the ring number to %s has timed "
-		    "out: the disk is slow or hangs.  This node joins new rings without waiting "
-		    "for it.", d->instance.state_dir);
+		log_line(LOG_SUBSYS_STATE, LOG_ERR, "Writing the ring id to %s has timed out: the "
+		    "disk is slow or hangs.  This node joins new memberships without waiting for "
+		    "it.", d->instance.state_dir);
 	else if (error < 0)
-		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The ring number cannot be written to %s: %s.  "
-		    "The ring is not affected, and the daemon keeps trying.",
-		    d->instance.state_dir, strerror(-error));
+		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The ring id cannot be written to %s: %s.  The "
+		    "cluster is not affected, and the daemon keeps trying.", d->instance.state_dir,
+		    strerror(-error));
 	else
-		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "The ring number is kept in %s again.",
+		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "The ring id is stored in %s again.",
 		    d->instance.state_dir);
 }
 
@@ -60,14 +59,14 @@ daemon_state_begin(struct daemon *d)
 	/* Said once, by what is wrong with the directory, if that is it. */
 	if (found.read_error < 0 && found.write_error >= 0)
 		log_line(LOG_SUBSYS_STATE, LOG_ERR, "%s/%s cannot be read: %s.  It should be a "
-		    "small file of the daemon.  Move away what is there, and restart the daemon.  "
+		    "small regular file.  Move it away, and restart the daemon.  "
 		    FROM_CLOCK, dir, STATE_FILE_NAME, strerror(-found.read_error));
 	if (found.foreign_error < 0 && found.write_error >= 0)
 		log_line(LOG_SUBSYS_STATE, LOG_WARNING, "The files ringid_* in %s cannot be read: "
 		    "%s.  " FROM_CLOCK, dir, strerror(-found.foreign_error));
 	if (found.foreign)
-		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "Ring numbers continue from those in the "
-		    "files ringid_* in %s.", dir);
+		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "Ring ids continue from those in the files "
+		    "ringid_* in %s.", dir);
 	/* That it is missing is only what followed from why it could not be made. */
 	if (error == -ENOENT && d->state_dir_error < 0)
 		error = d->state_dir_error;
@@ -79,7 +78,7 @@ daemon_state_begin(struct daemon *d)
 		    : "");
 	else if (d->state_dir_error == -EPERM)
 		log_line(LOG_SUBSYS_STATE, LOG_WARNING, "The state directory %s belongs to or can "
-		    "be written by somebody else.", dir);
+		    "be written by another user.", dir);
 	d->silences = silences_file_open(dir);
 	return silences_provide(d->silences, d->store);
 }

@@ -41,9 +41,9 @@ verbs_frame_bytes(struct daemon *d)
 	/* The size cannot change later.  While another program has the port, this is called again
 	 * and again. */
 	if (most == 0 && !limited && !d->port_told)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The port for InfiniBand is not ready, so "
-		    "frames of the whole ring have %" PRIu32 " bytes at most. For larger ones, "
-		    "restart corosync on this node when the port is open.", d->datagram_bytes_max);
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The InfiniBand port is not ready, so all "
+		    "nodes limit their packets to %" PRIu32 " bytes. For larger ones, restart "
+		    "corosync on this node when the port is open.", d->datagram_bytes_max);
 	if (most >= TOTEM_FRAME_BYTES_MIN && !(limited && most > d->datagram_bytes_max))
 		d->datagram_bytes_max = most;
 }

@@ -41,16 +41,16 @@ status_check(const char *path, const struct stat *status, char why[KEY_FILE_WHY_
 	char word[PATH_MAX];
 
 	if (!S_ISREG(status->st_mode)) {
-		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s is no regular file",
+		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s is not a regular file",
 		    path);
 		return -EINVAL;
 	}
 	if (is_foreign && !writable)
 		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s belongs to another "
-		    "user; this command mends it: chown root %.255s", path, shell_word(path, word));
+		    "user; to correct that, run: chown root %.255s", path, shell_word(path, word));
 	else if (writable || readable)
-		(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can %s the key file %.255s; "
-		    "this command mends it: chmod 400 %.255s", writable ? "write" : "read", path,
+		(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can %s the key file %.255s; to "
+		    "correct that, run: chmod 400 %.255s", writable ? "write" : "read", path,
 		    shell_word(path, word));
 	return writable ? -EPERM : 0;
 }

@@ -172,7 +172,7 @@ paths_absolute(struct daemon *d)
 static const char *
 directory_error(int r)
 {
-	return r == -EPERM ? "it belongs to or can be written by somebody else" : strerror(-r);
+	return r == -EPERM ? "it belongs to or can be written by another user" : strerror(-r);
 }
 
 static int
@@ -295,8 +295,8 @@ recorder_start(const struct daemon *d)
 		    : strerror(-r));
 	r = pause_watch_begin();
 	if (r < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The causes of pauses will not be known: "
-		    "%s.", strerror(-r));
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The daemon cannot determine why it is not "
+		    "scheduled, if that happens: %s.", strerror(-r));
 }
 
 static void
@@ -358,9 +358,9 @@ life(struct daemon *d)
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Corosync Cluster Engine %s starting up%s%s.",
 	    PACKAGE_VERSION, d->instance.name[0] != '\0' ? ", instance " : "", d->instance.name);
 	if (d->run_dir_error < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "There is no lock file in %s: %s.  The node "
-		    "runs without; a second daemon is noticed by its port and its sockets.",
-		    d->instance.run_dir, strerror(-d->run_dir_error));
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "There is no lock file in %s: %s.  The "
+		    "daemon runs without it, and a second daemon would still fail to bind the port "
+		    "and the sockets.", d->instance.run_dir, strerror(-d->run_dir_error));
 	if (d->pid_file_error < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The pid file %s cannot be written: %s.",
 		    d->instance.pid_file, strerror(-d->pid_file_error));

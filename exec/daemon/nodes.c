@@ -105,7 +105,7 @@ change_say(const struct config *now, const struct config *next)
 static void
 leave(struct daemon *d)
 {
-	static const char by[] = "a change of the node list, which no longer has it";
+	static const char by[] = "its removal from the node list";
 	int r = daemon_leave_soon(d, by, sizeof by - 1);
 
 	if (r < 0)

@@ -167,13 +167,14 @@ links_warn(const struct daemon *d, const struct plan_view *next, uint8_t moved, 
 		text_add(text, "node %" PRIu32 " would not find itself in the node list after a "
 		    "restart; 'corosync -t' there shows why\n", next->plan->node_id);
 	if (moved != 0 && d->config.verbs)
-		text_add(text, "paths over InfiniBand cannot be probed\n");
+		text_add(text, "new InfiniBand addresses cannot be tested before the reload\n");
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		const bool broadcasts = d->config.transport == CONFIG_TRANSPORT_UDP
 		    && next->config->link[link].broadcast != 0;
 
 		if (broadcasts && (moved >> link & 1) != 0)
-			text_add(text, "broadcast on link %" PRIu32 " cannot be probed\n", link);
+			text_add(text, "broadcast on link %" PRIu32 " cannot be tested before the "
+			    "reload\n", link);
 		if (address_fails(d, next, link, why))
 			text_add(text, "%s\n", why);
 	}
@@ -244,7 +245,8 @@ probes_begin(const struct daemon *d, const struct config *next, const struct cs_
 	}
 	if (absent.len > 0)
 		text_add(warnings,
-		    "these nodes are absent, so their new paths were not probed:%s\n", absent.str);
+		    "these nodes are absent, so their new addresses were not tested:%s\n",
+		    absent.str);
 	links_warn(d, &view, moved, warnings);
 	if (moved != 0)
 		*request->ret_state = CS_PATHS_MISSING;

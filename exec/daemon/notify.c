@@ -142,8 +142,8 @@ notify_starting(bool moved)
 		return;
 	notify.fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (notify.fd < 0) {
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The service manager hears nothing from "
-		    "this daemon: %s", strerror(errno));
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "This daemon cannot send notifications to "
+		    "systemd: %s", strerror(errno));
 		return;
 	}
 	if (moved) {
@@ -155,8 +155,8 @@ notify_starting(bool moved)
 	(void) pthread_cond_init(&notify.wake, nullptr);
 	r = thread_start(&thread, start_thread, nullptr);
 	if (r < 0) {
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The service manager may end a start that "
-		    "takes long: %s", strerror(-r));
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The daemon cannot extend systemd's start "
+		    "timeout, so a slow start may be aborted: %s", strerror(-r));
 		return;
 	}
 	(void) pthread_detach(thread);
@@ -252,8 +252,9 @@ watch_report(uint64_t usec)
 		return false;
 	if (send(notify.watch_fd, &usec, sizeof usec, MSG_DONTWAIT | MSG_NOSIGNAL) > 0)
 		return true;
-	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The process that watches this daemon does not run.  "
-	    "The service manager takes over, and may end the daemon after a pause of the machine.");
+	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The helper process that detects a hung daemon is "
+	    "not running.  The watchdog of systemd takes over, and may kill the daemon after a "
+	    "pause of the whole machine.");
 	watch_end();
 	return false;
 }
@@ -326,8 +327,8 @@ notify_watchdog_begin(qb_loop_t *loop)
 	if (fd >= 0 && timerfd_settime(fd, 0, &timer, nullptr) == 0
 	    && qb_loop_poll_add(loop, QB_LOOP_MED, fd, POLLIN, nullptr, on_watchdog) == 0)
 		return;
-	log_line(LOG_SUBSYS_MAIN, LOG_ERR, "The service manager will end this daemon after "
-	    "%" PRIu64 " ms: no timer for its watchdog could be made: %s",
+	log_line(LOG_SUBSYS_MAIN, LOG_ERR, "The watchdog of systemd will kill this daemon after "
+	    "%" PRIu64 " ms, because the timer that feeds it could not be created: %s",
 	    notify.watchdog_usec / 1000, strerror(errno));
 	if (fd >= 0)
 		(void) close(fd);

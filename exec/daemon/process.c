@@ -179,10 +179,10 @@ memory_lock(void)
 	 * limit the daemon could map no more memory, which is worse than swapping.  It does not
 	 * help to lock only the present mappings, because locked stacks could not grow then. */
 	if (!memory_lockable()) {
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Running without locked memory: the limit of "
-		    "the user would be reached with some clients. Without a limit it is locked: "
-		    "LimitMEMLOCK=infinity of systemd, or 'ulimit -l unlimited'. "
-		    "A machine that swaps may delay the daemon.");
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Running without locked memory: its limit "
+		    "would be too low for several clients. A machine that swaps may delay the "
+		    "daemon. To lock the memory, set LimitMEMLOCK=infinity in the systemd unit, or "
+		    "'ulimit -l unlimited'.");
 		return;
 	}
 	if (memory_lock_all() < 0)
@@ -263,8 +263,8 @@ crash_handler(int signal_number, siginfo_t *info, void *context)
 {
 	static const char *const names[] = { [SIGSEGV] = "SIGSEGV", [SIGABRT] = "SIGABRT",
 	    [SIGBUS] = "SIGBUS", [SIGFPE] = "SIGFPE", [SIGILL] = "SIGILL" };
-	static const char watchdog[] = "corosync: the service manager's watchdog has expired\n";
-	char text[64] = "corosync: ended by ";
+	static const char watchdog[] = "corosync: systemd's watchdog has expired\n";
+	char text[64] = "corosync: killed by ";
 	size_t len = strlen(text), name_len = strlen(names[signal_number]);
 	static volatile sig_atomic_t passed_on;
 	const bool is_main = gettid() == getpid();

@@ -100,7 +100,7 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 	if (fixed->blocking[0] != '\0') {
 		r = refuse(d, -EPERM, fixed->line, fixed->blocking, &why);
 		text_add(&why, " cannot change while the daemon runs; %s with the new file, or "
-		    "take the change back", fixed->splits ? "stop all daemons, and then start them"
+		    "revert the change", fixed->splits ? "stop all daemons, and then start them"
 		    : "restart the daemons");
 	}
 	if (r < 0)

@@ -15,7 +15,7 @@
 #include "exec/daemon/nodes.h"
 #include "exec/daemon/reload_internal.h"
 
-#define SOURCE		"the database"	/* where a wrong value stands, for the log */
+#define SOURCE		"cmap"	/* where a wrong value stands, for the log */
 #define SUBSYS_PREFIX	"logging.logger_subsys."
 #define NOTABLE_NS	(10 * SEC_NS)	/* by which the failure timeout falls */
 
@@ -31,9 +31,9 @@ timeout_report(const struct config *now, const struct config *next)
 	if (new_ns != old_ns)
 		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", text);
 	if (old_ns > new_ns + NOTABLE_NS)
-		log_line(LOG_SUBSYS_TOTEM, LOG_WARNING, "The earlier failure timeout has not run "
-		    "out. If a node fails within %" PRIu64 " s, quorum waits until then.",
-		    old_ns / SEC_NS + 1);
+		log_line(LOG_SUBSYS_TOTEM, LOG_WARNING, "The previous, longer failure timeout "
+		    "still applies for %" PRIu64 " s. If a node fails during that time, the others "
+		    "have no quorum until it has passed.", old_ns / SEC_NS + 1);
 }
 
 void
@@ -164,7 +164,7 @@ follow(void *argument)
 
 	reload->follow_due = false;
 	if (next == nullptr || config_reports_init(&reports) < 0) {
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "Changed keys have no effect: %s",
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The changed cmap keys have no effect: %s",
 		    strerror(ENOMEM));
 		free(next);
 		return;

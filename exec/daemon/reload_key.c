@@ -68,9 +68,9 @@ reload_key_use(struct daemon *d, const struct reload_file *file)
 	memset(d->strange, 0, sizeof d->strange);
 	shell_keys_set(d->shell, &d->keys);
 	if (d->keys.own == nullptr)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "This node sends its frames in clear now.");
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "This node sends unencrypted packets now.");
 	else
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "This node encrypts its frames with the new "
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "This node encrypts its packets with the new "
 		    "key now.");
 	return 0;
 }

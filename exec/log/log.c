@@ -259,7 +259,7 @@ log_change(void)
 	(void) qb_log_filter_fn_set(qb_filter);
 	r = log_targets_change(&targets);
 	if (r < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_ERR, "A new target of the log cannot be used: %s",
+		log_line(LOG_SUBSYS_MAIN, LOG_ERR, "A new log destination cannot be used: %s",
 		    strerror(-r));
 }
 

@@ -95,9 +95,9 @@ verdict_tell(const struct pause_report *report, struct pause_verdict verdict)
 	recorder_sync_soon();
 	record_cause_tell(verdict.cause, &cause);
 	if (report->tolerance_ns != 0 && (grave || report->length_ns >= LOGGED_NS))
-		log_line(LOG_SUBSYS_MAIN, grave ? LOG_WARNING : LOG_NOTICE, "This daemon has "
-		    "paused for %" PRIu64 " ms%s.  The cause was %s.", report->length_ns / MS_NS,
-		    grave ? ", which is at least half of the tolerated silence" : "", cause.str);
+		log_line(LOG_SUBSYS_MAIN, grave ? LOG_WARNING : LOG_NOTICE, "This daemon did not "
+		    "run for %" PRIu64 " ms%s.  The cause was %s.", report->length_ns / MS_NS,
+		    grave ? ", which is at least half of the failure timeout" : "", cause.str);
 }
 
 /* Pauses between the same two samples share a verdict, which says nothing about the small ones. */

@@ -177,22 +177,22 @@ end_tell(const struct record_past *past, bool booted, struct text *text)
 	const unsigned int value = past->head.end_value;
 
 	if (past->last[SITE_WATCHDOG].sequence != 0 || strcmp(past->result, "watchdog") == 0)
-		text_add(text, "was ended by the watchdog of the service manager");
+		text_add(text, "was killed by systemd's watchdog");
 	else if (past->head.end == CS_RECORD_CRASHED)
-		text_add(text, "was ended by signal %u (%s)", value, strsignal((int) value));
+		text_add(text, "was killed by signal %u (%s)", value, strsignal((int) value));
 	else if (past->by[0] != '\0')
-		text_add(text, "was shut down in order by %s", past->by);
+		text_add(text, "was stopped cleanly%s by %s",
+		    booted ? ", before a reboot of the machine," : "", past->by);
 	else if (past->head.end == CS_RECORD_STOPPED)
-		text_add(text, "stopped with status %u", value);
+		text_add(text, "exited with status %u", value);
 	else if (past->result[0] != '\0')
-		text_add(text, "ended without notice: it was killed, with the result '%s' of the "
-		    "service manager", past->result);
+		text_add(text, "was killed, and systemd reported the result '%s'", past->result);
 	else if (booted)
-		text_add(text, "ended without notice, probably with its machine: by a power "
-		    "failure, a reset or fencing");
+		text_add(text, "did not exit cleanly, probably because its machine lost power, was "
+		    "reset or was fenced");
 	else
-		text_add(text, "ended without notice, for example by SIGKILL, for want of memory, "
-		    "or with its machine");
+		text_add(text, "did not exit cleanly, for example because of SIGKILL, the OOM "
+		    "killer or a failure of its machine");
 }
 
 /* A short pause is of no interest unless it may have led to a new ring. */
@@ -220,7 +220,7 @@ record_past_tell(const struct record_past *past, bool booted, struct text *text)
 {
 	const struct cs_record *silent = &past->last[SITE_SUSPECTED];
 
-	text_add(text, "The daemon before this one, process %" PRIu32 ", ", past->head.pid);
+	text_add(text, "The previous daemon, process %" PRIu32 ", ", past->head.pid);
 	end_tell(past, booted, text);
 	if (pause_matters(past)) {
 		time_tell(past, ".  At", past->pause.time_ns, text);
@@ -237,6 +237,6 @@ record_past_tell(const struct record_past *past, bool booted, struct text *text)
 	}
 	if (past->quorum_lost_ns != 0)
 		time_tell(past, ".  It had lost quorum at", past->quorum_lost_ns, text);
-	time_tell(past, ".  Its record ends at", past->end_ns, text);
+	time_tell(past, ".  Its flight record ends at", past->end_ns, text);
 	text_add(text, ".");
 }

@@ -189,6 +189,6 @@ recorder_clock(uint64_t now_ns)
 
 	if (ms >= CLOCK_SAID_MS || ms <= -CLOCK_SAID_MS)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The system clock was set %s by %lld.%03lld "
-		    "s.  The ring does not depend on it.", ms < 0 ? "back" : "forward",
+		    "s.  The cluster is not affected.", ms < 0 ? "back" : "forward",
 		    (long long) llabs(ms) / 1000, (long long) llabs(ms) % 1000);
 }

@@ -78,11 +78,12 @@ history_save(void)
 		recorder_text(SITE_SAVED, 0, value, disk.boot, strlen(disk.boot));
 	r = history_store();
 	if (r < 0 && disk.error == 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The history of incidents is not kept on "
-		    "disk: %s.  The ring is not affected, and the daemon keeps trying.",
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The history of incidents cannot be written "
+		    "to disk: %s.  The cluster is not affected, and the daemon keeps trying.",
 		    strerror(-r));
 	else if (r == 0 && disk.error < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The history of incidents is on disk again.");
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The history of incidents is written to disk "
+		    "again.");
 	disk.error = r;
 }
 
@@ -274,8 +275,8 @@ recorder_finish(void)
 		r = whole_store_within(&disk.config, until_ns - MIN(now_ns, until_ns));
 	}
 	if (r < 0 && r != disk.error)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The whole flight record is not on disk: "
-		    "%s.  It stays in %s until the next boot.",
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The full flight record could not be "
+		    "written to disk: %s.  It stays in %s until the next boot.",
 		    r == -ETIME ? "the disk is slow or hangs" : strerror(-r), disk.config.run_dir);
 }
 

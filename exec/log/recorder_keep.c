@@ -280,7 +280,7 @@ lives_store(const struct recorder_config *config)
 		r = life_store(config, waiting, i);
 		if (r < 0) {
 			log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The flight record of an earlier "
-			    "life could not be stored in %s: %s.  It stays in %s.",
+			    "run could not be stored in %s: %s.  It stays in %s.",
 			    config->state_dir, strerror(-r), waiting);
 			return;
 		}
@@ -307,13 +307,13 @@ lives_tell(const struct recorder_config *config)
 	(void) close(fd);
 	if (!found) {
 		if (recorder_head() != nullptr)
-			log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The daemon before this one has left "
-			    "no flight record, so it is not known why it ended.");
+			log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The previous daemon left no flight "
+			    "record, so it is not known why it stopped.");
 		return 0;
 	}
 	record_past_tell(&past, booted, &text);
 	if (config->lives > 0)
-		text_add(&text, "  Its last events: corosync-fplay --previous 1%s%s",
+		text_add(&text, "  To see its last events, run: corosync-fplay --previous 1%s%s",
 		    config->instance[0] != '\0' ? " --instance " : "", config->instance);
 	if (booted || past.head.end != CS_RECORD_STOPPED)
 		log_line(LOG_SUBSYS_MAIN, past.head.end == CS_RECORD_STOPPED ? LOG_NOTICE

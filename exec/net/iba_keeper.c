@@ -176,7 +176,7 @@ obey(struct iba_keeper *keeper, const struct iba_keeper_order *order)
 		route_make(keeper, order);
 		break;
 	case KEEPER_FAILED:
-		lose(keeper, "the device stopped taking requests");
+		lose(keeper, "the device stopped accepting requests");
 		break;
 	case KEEPER_CLOSE:
 		port_close(keeper);

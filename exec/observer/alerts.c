@@ -60,7 +60,7 @@ pause_say(struct observer *o, uint64_t now_ns, uint64_t late_ns)
 	    (double) threshold_ns / (double) MS_NS);
 }
 
-/* token_watch.c logs a late token as a warning.  This function adds Corosync 3's notice. */
+/* token_watch.c finds a late token. */
 static void
 token_say(struct observer *o, uint64_t now_ns)
 {
@@ -88,27 +88,11 @@ alerts_turn(struct observer *o, uint64_t now_ns)
 
 /* --- the membership --- */
 
-/* notices.c logs this event as a warning.  This function adds Corosync 3's notice, but omits its
- * end, which names a token timeout and a consensus wait that do not apply here. */
-static void
-failure_say(struct observer *o)
-{
-	struct alerts *alerts = &o->alerts;
-
-	if (!alerts->failure_said && alert_is_due(&alerts->failure_full_ns, shell_now_ns()))
-		observer_log(o, "TOTEM", LOG_NOTICE, "A processor failed, forming new "
-		    "configuration.");
-	alerts->failure_said = true;
-}
-
 void
 alerts_notice(struct observer *o, const struct totem_output *output)
 {
 	if (output->notice == TOTEM_NOTICE_PATH_DOWN)
 		alerts_link_failed(o, output->node, output->link);
-	else if (output->notice == TOTEM_NOTICE_CONDEMNED
-	    || output->notice == TOTEM_NOTICE_TOKEN_LOST)
-		failure_say(o);
 }
 
 static bool
@@ -152,9 +136,6 @@ alerts_configuration(struct observer *o, const struct totem_configuration *confi
 		if (config->left[i].how == TOTEM_CAUSE_LEFT)
 			observer_log(o, "CFG", LOG_NOTICE, "Node %" PRIu32 " was shut down by "
 			    "sysadmin", config->left[i].node_id);
-		else
-			failure_say(o);
-	alerts->failure_said = false;
 	/* Each ring numbers its frames anew. */
 	memset(alerts->frame, 0, sizeof alerts->frame);
 	alerts_links_configuration(o, config);

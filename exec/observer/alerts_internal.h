@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Log lines with the wording, subsystem and priority of Corosync 3, because existing alerts match
- * them.  They come in addition to this daemon's own lines, which have the details.
+ * them.  Each is logged once for an event, so this daemon's own lines with the details use other
+ * words.
  */
 #ifndef OBSERVER_ALERTS_H
 #define OBSERVER_ALERTS_H
@@ -13,7 +14,7 @@
 #define ALERT_BURST		30u	/* reports of one kind that may follow each other closely */
 #define ALERT_REFILL_NS		(10 * SEC_NS)	/* until one more is allowed */
 
-/* A member, or a node that has failed as a member.  The masks are sets of links. */
+/* A member, or a former one.  The masks are sets of links. */
 struct alert_peer {
 	uint32_t node_id;		/* 0: the entry is free */
 	bool is_member;
@@ -34,11 +35,10 @@ struct alerts {
 	uint64_t mtu_due_ns;		/* a changed MTU is logged then; 0: none has changed */
 	uint32_t said_mtu_bytes;
 	uint64_t said_token_ns;		/* as in struct token_watch */
-	bool failure_said;		/* since the last regular configuration */
 	uint64_t frame[ALERT_FRAMES_MAX];	/* a sequence number plus 1, or 0 */
 	uint32_t list[ALERT_LIST_MAX];	/* frames for the next "Retransmit List" */
 	size_t list_count;
-	uint64_t list_full_ns, pause_full_ns, token_full_ns, failure_full_ns, mtu_full_ns;
+	uint64_t list_full_ns, pause_full_ns, token_full_ns, mtu_full_ns;
 };
 
 /* Limits the log rate with a token bucket.  Monitoring tools count the lines of an incident, so a

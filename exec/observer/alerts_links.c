@@ -3,9 +3,9 @@
  *
  * The lines of Corosync 3 about links and their MTU, which have the subsystem KNET.
  *
- * Totem reports a link as down only while another one works.  The alerts also expect all links to a
- * silent or failed node to be down.  A node that has announced its leave, or that a reload has
- * removed, is no fault and gives no line.
+ * Totem reports a link as down only while another one works.  The alerts also expect all links to
+ * an unresponsive, failed or stopped node to be down.  A node that a reload has removed gives no
+ * line.
  *
  * Each look logs the difference between the known state and the logged one.  So the rate limit may
  * omit changes, but the last line about a link is right in the end.
@@ -62,9 +62,7 @@ alerts_links_configuration(struct observer *o, const struct totem_configuration 
 		const enum totem_cause how = config->left[i].how;
 		struct alert_peer *peer = peer_find(alerts, config->left[i].node_id);
 
-		if (peer != nullptr && how == TOTEM_CAUSE_LEFT)
-			*peer = (struct alert_peer) { .node_id = 0 };
-		else if (peer != nullptr)
+		if (peer != nullptr)
 			peer->has_failed = how == TOTEM_CAUSE_SILENT
 			    || how == TOTEM_CAUSE_PORT_CLOSED;
 	}

@@ -16,14 +16,14 @@ dump_ring(const struct observer *o)
 	size_t count;
 
 	(void) totem_members(o->totem, &count);
-	observer_log(o, "TOTEM", LOG_NOTICE, "state %s, ring %" PRIu32 ".%" PRIx64 " of %zu"
-	    " members, rotation %.3f ms, window %" PRIu32 " frames",
+	observer_log(o, "TOTEM", LOG_NOTICE, "state %s, ring %" PRIu32 ".%" PRIx64 " of %zu "
+	    "members, token rotation %.3f ms, send window %" PRIu32 " frames",
 	    totem_state_name(totem_state(o->totem)), ring.rep, ring.seq, count,
 	    (double) s->rotation_ns / 1e6, s->window_frames);
-	observer_log(o, "TOTEM", LOG_NOTICE, "tokens sent %" PRIu64 " received %" PRIu64
-	    " repeated %" PRIu64 "; data frames sent %" PRIu64 " received %" PRIu64 " repeated %"
-	    PRIu64, s->token_tx, s->token_rx, s->token_retransmit_tx, s->data_tx, s->data_rx,
-	    s->data_retransmit_tx);
+	observer_log(o, "TOTEM", LOG_NOTICE, "tokens sent %" PRIu64 " received %" PRIu64 " "
+	    "retransmitted %" PRIu64 "; data frames sent %" PRIu64 " received %" PRIu64 " "
+	    "retransmitted %" PRIu64, s->token_tx, s->token_rx, s->token_retransmit_tx, s->data_tx,
+	    s->data_rx, s->data_retransmit_tx);
 	observer_log(o, "TOTEM", LOG_NOTICE, "messages sent %" PRIu64 " (%" PRIu64 " bytes)"
 	    " delivered %" PRIu64 " (%" PRIu64 " bytes); pauses %" PRIu64, s->message_tx,
 	    s->message_bytes_tx, s->message_rx, s->message_bytes_rx, s->pauses);
@@ -34,8 +34,8 @@ dump_ring(const struct observer *o)
 			    s->entered[state], s->token_lost[state]);
 	for (enum totem_drop drop = 0; drop < TOTEM_DROP_COUNT; drop++)
 		if (s->dropped[drop] > 0)
-			observer_log(o, "TOTEM", LOG_NOTICE, "dropped %s %" PRIu64,
-			    totem_drop_name(drop), s->dropped[drop]);
+			observer_log(o, "TOTEM", LOG_NOTICE, "frames dropped for the reason '%s': "
+			    "%" PRIu64, totem_drop_name(drop), s->dropped[drop]);
 }
 
 static void
@@ -52,9 +52,10 @@ dump_net(const struct observer *o, bool is_encrypted)
 	    ", receive buffer %" PRIu32 " bytes", s->tx_dropped, s->tx_errors, s->rx_unknown_source,
 	    s->refused, s->rcvbuf_bytes);
 	if (is_encrypted)
-		observer_log(o, "NET", LOG_NOTICE, "not opened: in clear %" PRIu64 ", other key %"
-		    PRIu64 ", other cipher %" PRIu64 ", forged or damaged %" PRIu64 ", replayed %"
-		    PRIu64 ", of unproven sessions %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],
+		observer_log(o, "NET", LOG_NOTICE, "packets that were not decrypted: unencrypted "
+		    "%" PRIu64 ", other key %" PRIu64 ", other cipher %" PRIu64 ", forged or "
+		    "damaged %" PRIu64 ", replayed %" PRIu64 ", from senders that are not "
+		    "authenticated yet %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],
 		    s->rx_dropped[CRYPTO_OTHER_KEY], s->rx_dropped[CRYPTO_OTHER_CIPHER],
 		    s->rx_dropped[CRYPTO_FORGED], s->rx_dropped[CRYPTO_REPLAYED],
 		    s->rx_dropped[CRYPTO_UNPROVEN]);

@@ -44,16 +44,16 @@ verdict_look(struct observer *o, struct heard *heard, uint64_t now_ns)
 	if (health.verdict != TOTEM_SOUND) {
 		record_event(&recorder_history, SITE_SICK, now_ns, id, now_ns - health.first_ns,
 		    health.verdict);
-		observer_say(o, LOG_WARNING, "Node %" PRIu32 "%s holds up the ring: its "
-		    "answers are lost or late. Look at its load and at the network.", id,
+		observer_say(o, LOG_WARNING, "Node %" PRIu32 "%s is degraded and delays the "
+		    "messages of the cluster: its replies are lost or late. Check its load and the "
+		    "network.", id,
 		    health.verdict == TOTEM_SICK ? "" : ", or the path between it and this node,");
 		return;
 	}
 	record_event(&recorder_history, SITE_SICK_ENDED, now_ns, id,
 	    health.last_ns == 0 ? 0 : now_ns - health.last_ns);
 	if (heard->member)
-		observer_say(o, LOG_NOTICE, "Node %" PRIu32 " no longer holds up the ring.",
-		    id);
+		observer_say(o, LOG_NOTICE, "Node %" PRIu32 " is no longer degraded.", id);
 }
 
 /* Totem reports a dead link only beside one that works. */
@@ -90,8 +90,8 @@ bridge_look(struct observer *o, struct heard *heard, uint64_t now_ns)
 	if (heard->member)
 		links_tell(o, heard, bridge != 0);
 	if (bridge != 0)
-		observer_say(o, LOG_WARNING, "Packets from node %" PRIu32 " do not reach "
-		    "node %" PRIu32 ". Node %" PRIu32 " passes them on.", own, id, bridge);
+		observer_say(o, LOG_WARNING, "Packets from node %" PRIu32 " do not reach node "
+		    "%" PRIu32 " directly. Node %" PRIu32 " relays them.", own, id, bridge);
 	else if (heard->member)
 		observer_say(o, LOG_NOTICE, "Packets from node %" PRIu32 " to node %" PRIu32
 		    " take the direct path again.", own, id);

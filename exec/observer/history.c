@@ -136,10 +136,10 @@ quiet_tell(struct observer *o, struct heard *heard, uint64_t now_ns)
 	if (is_news(&heard->quiets, h->quiet_ns, now_ns))
 		note(SITE_QUIET, heard->node_id, heard->quiet_ns, h->silence_ns);
 	if (is_news(&h->quiets, h->quiet_ns, now_ns))
-		observer_say(o, LOG_WARNING, "Node %" PRIu32 " has not been heard for %"
-		    PRIu64 " ms, which is half of the tolerated silence.  The tolerance ends at %"
-		    PRIu64 " ms.", heard->node_id, heard->quiet_ns / MS_NS,
-		    totem_verdict_ns(&o->config.ring->timing) / MS_NS);
+		observer_say(o, LOG_WARNING, "Node %" PRIu32 " has been unresponsive for "
+		    "%" PRIu64 " ms, which is half of the failure timeout. It will be excluded if "
+		    "that lasts for %" PRIu64 " ms in total.", heard->node_id,
+		    heard->quiet_ns / MS_NS, totem_verdict_ns(&o->config.ring->timing) / MS_NS);
 }
 
 static void

@@ -34,6 +34,7 @@ struct notices {
 	struct totem_member moved[TOTEM_NODES_MAX];	/* of the transitional configuration */
 	size_t moved_count;
 	bool failure_logged;		/* since the last regular configuration */
+	uint64_t failure_full_ns;	/* for alert_is_due() */
 	struct limiter anew;		/* rings of this node alone */
 	struct limiter pauses;		/* in a long series */
 	struct limiter kinds[NOTICES_MAX];

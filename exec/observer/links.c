@@ -36,15 +36,15 @@ observer_link_set(const struct observer *o, uint32_t link, const struct net_addr
 	else if (before->len != 0 && now->len == 0)
 		observer_log(o, "TOTEM", LOG_NOTICE, "Link %" PRIu32 " is closed.", link);
 	else if (now->len != 0 && !net_address_equal(before, now))
-		observer_log(o, "TOTEM", LOG_NOTICE, "This node has the address %s now. It is that"
-		    " of link %" PRIu32 ".", address, link);
+		observer_log(o, "TOTEM", LOG_NOTICE, "This node has the address %s now on link "
+		    "%" PRIu32 ".", address, link);
 }
 
 void
 observer_link_settled(const struct observer *o, uint32_t link)
 {
-	observer_log(o, "TOTEM", LOG_NOTICE, "All nodes have been heard on the new paths of link %"
-	    PRIu32 ", so this node no longer uses the old ones.", link);
+	observer_log(o, "TOTEM", LOG_NOTICE, "All nodes have answered at the new addresses of link "
+	    "%" PRIu32 ", so this node no longer uses the old ones.", link);
 }
 
 void
@@ -68,10 +68,10 @@ observer_multicast_look(const struct observer *o)
 	(void) totem_members(o->totem, &count);
 	if (count <= 1 && links_stats(o->config.links)->rx_group == 0
 	    && observed_net(o)->local.len != 0)
-		observer_log(o, "TOTEM", LOG_NOTICE, "No other node has been heard by multicast "
-		    "since the start. If other nodes run, the network does not forward multicast "
-		    "(IGMP snooping without a querier, a firewall, another mcastaddr). With "
-		    "transport: udpu no multicast is needed.");
+		observer_log(o, "TOTEM", LOG_NOTICE, "This node has received no multicast packet "
+		    "from another node since its start. If other nodes are running, the network "
+		    "does not forward multicast (IGMP snooping without a querier, a firewall, "
+		    "another mcastaddr). With transport: udpu no multicast is needed.");
 }
 
 static void
@@ -79,12 +79,12 @@ port_opened(const struct observer *o, const char *name, uint32_t frame_bytes_max
 {
 	uint32_t wanted = observed_net(o)->frame_bytes_max;
 
-	observer_log(o, NET_SUBSYSTEM, LOG_NOTICE, "The InfiniBand port is open: %s. It takes"
-	    " frames of up to %" PRIu32 " bytes.", name, frame_bytes_max);
+	observer_log(o, NET_SUBSYSTEM, LOG_NOTICE, "The InfiniBand port is open: %s. It carries "
+	    "packets of up to %" PRIu32 " bytes.", name, frame_bytes_max);
 	if (wanted > frame_bytes_max)
-		observer_log(o, NET_SUBSYSTEM, LOG_WARNING, "The ring has frames of up to %" PRIu32
-		    " bytes, and the large ones travel by UDP. Restart corosync, or set a larger"
-		    " MTU for the network.", wanted);
+		observer_log(o, NET_SUBSYSTEM, LOG_WARNING, "The cluster uses packets of up to "
+		    "%" PRIu32 " bytes, and those that exceed the MTU of InfiniBand are sent by "
+		    "UDP. Restart corosync, or set a larger MTU for the network.", wanted);
 }
 
 void
@@ -92,18 +92,19 @@ observer_port_notice(void *argument, enum net_notice notice, const char *name_or
     uint32_t frame_bytes_max)
 {
 	const struct observer *o = argument;
-	const char *format = "Frames travel by UDP until a port for InfiniBand is open: %s";
+	const char *format = "This node uses UDP until an InfiniBand port is open: %s";
 
 	if (notice == NET_PORT_OPEN) {
 		port_opened(o, name_or_why, frame_bytes_max);
 		return;
 	}
 	if (notice == NET_PORT_LOST)
-		format = "The port for InfiniBand is opened anew, and frames travel by UDP "
-		    "meanwhile: %s";
+		format = "The InfiniBand port is being reopened, and this node uses UDP meanwhile: "
+		    "%s";
 	if (notice == NET_PORT_ALONE)
-		format = "Each node gets its own copy of a frame over InfiniBand: %s";
+		format = "InfiniBand multicast is unavailable, so this node sends a copy of each "
+		    "packet to each node: %s";
 	if (notice == NET_PORT_NO_ROUTE)
-		format = "Frames travel by UDP, because InfiniBand has no route to %s";
+		format = "This node uses UDP, because InfiniBand has no route to %s";
 	observer_log(o, NET_SUBSYSTEM, LOG_WARNING, format, name_or_why);
 }

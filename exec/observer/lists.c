@@ -89,10 +89,10 @@ lists_unlisted(struct observer *o, const struct observer_source *from, uint32_t 
 	if (other != 0)
 		(void) snprintf(there, sizeof there, " (which has node %" PRIu32
 		    " at this address)", other);
-	observer_log(o, "TOTEM", LOG_WARNING, "Node %" PRIu32 " at %s sends frames but is not in"
-	    " this node's list%s, so it is ignored. The list must be the same on all nodes: compare"
-	    " nodelist in corosync.conf on both, correct it, and run 'corosync-cfgtool -R' where it"
-	    " was wrong.", sender, net_address_text(from->address, address, sizeof address), there);
+	observer_log(o, "TOTEM", LOG_WARNING, "Node %" PRIu32 " at %s sends packets but is not in "
+	    "this node's list%s, so it is ignored. The list must be the same on all nodes: compare "
+	    "nodelist in corosync.conf on both, correct it, and run 'corosync-cfgtool -R' where it "
+	    "was wrong.", sender, net_address_text(from->address, address, sizeof address), there);
 }
 
 void
@@ -103,10 +103,10 @@ observer_elsewhere(struct observer *o, const struct observer_source *from, uint3
 
 	if (!line_is_due(o, from))
 		return;
-	observer_say(o, LOG_WARNING, "Node %" PRIu32 " sends from %s port %u, but the node "
-	    "list has it at %s port %u, where this node sends to. If it cannot be reached there, "
-	    "link %" PRIu32 " to it does not work: compare nodelist in corosync.conf on both "
-	    "nodes, correct it, and run 'corosync-cfgtool -R' where it was wrong.", sender,
+	observer_say(o, LOG_WARNING, "Node %" PRIu32 " sends from %s port %u, but the node list "
+	    "has it at %s port %u, and this node sends to that address. If it cannot be reached "
+	    "there, link %" PRIu32 " to it does not work: compare nodelist in corosync.conf on "
+	    "both nodes, correct it, and run 'corosync-cfgtool -R' where it was wrong.", sender,
 	    net_address_text(from->address, address, sizeof address),
 	    (unsigned int) ntohs(from->address->sa.v4.sin_port),
 	    net_address_text(listed, ours, sizeof ours),
@@ -192,12 +192,12 @@ say_outside(struct observer *o)
 	for (size_t i = 0; i < o->lists.count; i++)
 		if (o->lists.node[i].outside_count >= LOOKS)
 			node_add(o, &nodes, o->lists.node[i].node_id);
-	observer_log(o, "TOTEM", LOG_WARNING, "These nodes have been heard for %u s but are not in"
-	    " a ring with this node:%s. If no earlier line names the cause, most likely they do not"
-	    " hear this node, a third node does not hear them or this node, or their disk does not"
-	    " answer. Compare nodelist on all nodes, with its addresses, then look for a firewall."
-	    " After repeated outages, a node may also be on probation; the members log that.",
-	    LOOKS_SECONDS, nodes.str);
+	observer_log(o, "TOTEM", LOG_WARNING, "This node has received packets from these nodes for "
+	    "%u s, but they have not joined its membership:%s. If no earlier line names the cause, "
+	    "most likely they do not receive this node's packets, a third node is cut off from "
+	    "them or from this node, or their disk hangs. Compare nodelist on all nodes, with its "
+	    "addresses, then look for a firewall. A node may also be quarantined after repeated "
+	    "outages, which the other nodes log.", LOOKS_SECONDS, nodes.str);
 }
 
 static void
@@ -207,11 +207,11 @@ say_unheard(struct observer *o)
 
 	for (size_t i = 0; i < o->lists.count; i++)
 		node_add(o, &nodes, o->lists.node[i].node_id);
-	observer_log(o, "TOTEM", LOG_NOTICE, "No other node of the node list has been heard since "
-	    "the start:%s. If corosync runs there and no earlier line names the cause, its node "
-	    "list may lack this node or have another address for it (then its log says so), "
-	    "cluster_name may differ, it may be Corosync 3, whose frames this daemon cannot read, "
-	    "or a firewall may block the frames.", nodes.str);
+	observer_log(o, "TOTEM", LOG_NOTICE, "This node has received nothing from the other nodes "
+	    "of the node list since its start:%s. If corosync runs there and no earlier line names "
+	    "the cause, its node list may lack this node or have another address for it (then its "
+	    "log says so), cluster_name may differ, it may be Corosync 3, whose protocol is "
+	    "different, or a firewall may block the packets.", nodes.str);
 }
 
 void

@@ -17,7 +17,8 @@
 #define MISTAKE_PAUSE_NS	(60 * SEC_NS)	/* about a wrong configuration */
 #define ANEW_PAUSE_NS		(60 * SEC_NS)	/* about rings of this node alone */
 #define VERSION_SEALED		2u	/* exec/crypto/crypto.h */
-#define NOT_ANSWERING		"not answering"
+#define PROCESSOR_FAILED	"A processor failed, forming new configuration: "
+#define NOT_ANSWERING		"replies lost"
 
 static bool
 contains(const struct totem_member *member, size_t count, const struct totem_member *one)
@@ -104,28 +105,53 @@ is_silent_but_heard(const struct observer *o, uint32_t node_id, enum totem_cause
 	return shell_now_ns() < heard->at_ns + ago_ns + o->config.ring->timing.silence_ns / 2;
 }
 
-static void
-condemned_text(const struct observer *o, uint32_t node_id, enum totem_cause cause,
-    struct text *line)
+static const char *
+cause_text(enum totem_cause cause)
 {
-	text_add(line, "A processor failed, forming new configuration: node %" PRIu32 " (%s).",
-	    node_id, is_silent_but_heard(o, node_id, cause, 0) ? NOT_ANSWERING
-	    : totem_cause_name(cause));
+	static const char *const text[TOTEM_CAUSE_COUNT] = {
+		[TOTEM_CAUSE_SILENT] = "unresponsive", [TOTEM_CAUSE_LOSSY] = "packet loss",
+		[TOTEM_CAUSE_PAUSED] = "process pause",
+		[TOTEM_CAUSE_FRAME_SIZE] = "packets too large for a path",
+	};
+
+	return cause < TOTEM_CAUSE_COUNT && text[cause] != nullptr ? text[cause]
+	    : totem_cause_name(cause);
 }
 
-/* Alerts search for this line, so a node that has only learned of a failure writes it too. */
-static void
-say_failure(struct observer *o, const struct totem_configuration *config)
+/* Alerts count the line about a failed processor, so each membership change has at most one. */
+static bool
+failure_is_due(struct notices *notices)
 {
-	struct text line = TEXT_NEW(LINE_BYTES);
+	if (notices->failure_logged)
+		return false;
+	notices->failure_logged = true;
+	return alert_is_due(&notices->failure_full_ns, shell_now_ns());
+}
 
-	for (size_t i = 0; i < config->left_count; i++) {
-		if (config->left[i].how == TOTEM_CAUSE_LEFT)
-			continue;
-		condemned_text(o, config->left[i].node_id, config->left[i].how, &line);
-		observer_say(o, LOG_WARNING, "%s", line.str);
-		return;
-	}
+static void
+say_failure(struct observer *o, uint32_t node_id, enum totem_cause cause)
+{
+	if (failure_is_due(&o->notices))
+		observer_say(o, LOG_NOTICE, PROCESSOR_FAILED "node %" PRIu32 " (%s).", node_id,
+		    is_silent_but_heard(o, node_id, cause, 0) ? NOT_ANSWERING : cause_text(cause));
+}
+
+static void
+say_token_lost(struct observer *o, uint64_t timeout_ns)
+{
+	if (failure_is_due(&o->notices))
+		observer_say(o, LOG_NOTICE, PROCESSOR_FAILED "token timed out (%" PRIu64 "ms).",
+		    timeout_ns / MS_NS);
+}
+
+/* A node that has only learned of a failure from other members logs it too. */
+static void
+say_learned_failure(struct observer *o, const struct totem_configuration *config)
+{
+	for (size_t i = 0; i < config->left_count; i++)
+		if (config->left[i].how != TOTEM_CAUSE_LEFT)
+			say_failure(o, config->left[i].node_id, config->left[i].how);
+	o->notices.failure_logged = false;
 }
 
 /* Which nodes left, how that was noticed, and how long the change took. */
@@ -143,29 +169,29 @@ say_departures(struct observer *o, const struct totem_configuration *config)
 		    && is_silent_but_heard(o, left->node_id, left->how, config->change_ns);
 
 		if (left->how == TOTEM_CAUSE_LEFT) {
-			text_add(&line, "Node %" PRIu32 " has announced its leave. ",
-			    left->node_id);
+			text_add(&line, "Node %" PRIu32 " has left cleanly. ", left->node_id);
 			continue;
 		}
 		text_add(&line, "Node %" PRIu32 " is gone (%s", left->node_id,
-		    is_heard ? NOT_ANSWERING : totem_cause_name(left->how));
+		    is_heard ? NOT_ANSWERING : cause_text(left->how));
 		if (is_heard)
 			text_add(&heard, " %" PRIu32, left->node_id);
 		if (left->silent_ns != 0)
-			text_add(&line, ", %.1f ms after it was last heard",
+			text_add(&line, ", detected %.1f ms after its last packet",
 			    (double) left->silent_ns / (double) MS_NS);
 		text_add(&line, "). ");
 		text_add(&unannounced, " %" PRIu32, left->node_id);
 	}
-	text_add(&line, "The change took %.1f ms.", (double) config->change_ns / (double) MS_NS);
+	text_add(&line, "The membership change took %.1f ms.",
+	    (double) config->change_ns / (double) MS_NS);
 	if (unannounced.len > 0)
 		observer_say(o, LOG_NOTICE, "Failed to receive the leave message. failed:%s",
 		    unannounced.str);
 	observer_say(o, LOG_NOTICE, "%s", line.str);
 	if (heard.len > 0)
-		observer_say(o, LOG_NOTICE, "These nodes were still heard, but their answers"
-		    " were missed:%s. Packets are lost or late, or one direction is cut. The fault"
-		    " may be at either end.", heard.str);
+		observer_say(o, LOG_NOTICE, "Some packets of these nodes still arrived, but their "
+		    "replies to this node's probes did not:%s. Packets are lost or late, or one "
+		    "direction is cut. The fault may be at either end.", heard.str);
 }
 
 bool
@@ -180,14 +206,12 @@ notices_configuration(struct observer *o, const struct totem_configuration *conf
 		o->notices.moved_count = config->member_count;
 		return false;
 	}
+	say_learned_failure(o, config);
 	/* A node that no other one accepts, because its id is used twice for example, keeps trying,
 	 * and each attempt ends with a ring of itself. */
 	if (is_alone_anew(o, config)
 	    && !limiter_due(&o->notices.anew, shell_now_ns(), ANEW_PAUSE_NS))
 		return false;
-	if (!o->notices.failure_logged)
-		say_failure(o, config);
-	o->notices.failure_logged = false;
 	say_membership(o, config);
 	say_departures(o, config);
 	say_arrivals(o, config, /* returned= */ true);
@@ -198,15 +222,12 @@ notices_configuration(struct observer *o, const struct totem_configuration *conf
 	/* Alerts for Corosync 3 expect this subsystem, and nothing after the ids. */
 	observer_log(o, "QUORUM", LOG_NOTICE, "%s", line.str);
 	if (config->left_count == 0)
-		text_add(&line, ". The change (%s) took %.1f ms.",
-		    config->cause == TOTEM_CAUSE_FRAME_SIZE ? "frames too large for a path"
-		    : totem_cause_name(config->cause),
-		    (double) config->change_ns / (double) MS_NS);
+		observer_say(o, LOG_NOTICE, "The membership change took %.1f ms (cause: %s).",
+		    (double) config->change_ns / (double) MS_NS, cause_text(config->cause));
 	if (unlogged_count > 0)
-		text_add(&line, "%s %" PRIu32 " earlier rings of this node alone were not logged.",
-		    config->left_count == 0 ? "" : ".", unlogged_count);
+		observer_say(o, LOG_NOTICE, "%" PRIu32 " earlier memberships of only this node "
+		    "were not logged.", unlogged_count);
 	o->notices.anew.pending_count = 0;
-	observer_say(o, LOG_NOTICE, "%s", line.str);
 	memcpy(o->notices.previous, config->members,
 	    config->member_count * sizeof config->members[0]);
 	o->notices.previous_count = config->member_count;
@@ -306,11 +327,6 @@ say_pause(struct observer *o, uint64_t late_ns)
 	if (!limiter_due(&o->notices.pauses, shell_now_ns(), MISTAKE_PAUSE_NS)
 	    && series_repeats(&o->history.pauses, late_ns, shell_now_ns()))
 		return;
-	if (late_ns >= o->config.late_warning_ns)
-		observer_say(o, LOG_WARNING, "Corosync main process was not scheduled for"
-		    " %.4f ms (threshold is %.4f ms). Consider token timeout increase.",
-		    (double) late_ns / (double) MS_NS,
-		    (double) o->config.late_warning_ns / (double) MS_NS);
 	observer_say(o, LOG_NOTICE, "Process pause detected for %" PRIu64 " ms, flushing"
 	    " membership messages.", late_ns / MS_NS);
 }
@@ -369,29 +385,29 @@ duplicate_text(const struct observer *o, const struct totem_output *output,
 			text_add(line, " known");
 		text_add(line, ", and another one at %s is ignored.", source);
 	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_SEEN) {
-		text_add(line, "Two nodes use node id %" PRIu32 ": this one and another one, which"
-		    " node %" PRIu32 " at %s hears and ignores. Its log has the address.", own,
-		    output->node, source);
+		text_add(line, "Two nodes use node id %" PRIu32 ": this one and another one, whose "
+		    "packets node %" PRIu32 " at %s receives and ignores. Its log has the address.",
+		    own, output->node, source);
 	} else {
 		text_add(line, "%s (node %" PRIu32 ") ignores this node, because it knows another"
 		    " one with the same node id %" PRIu32 ". Its log has the addresses.", source,
 		    output->node, own);
 	}
-	text_add(line, " Give each node an id of its own, and restart the daemon with the wrong"
-	    " one.");
+	text_add(line, " Give each node a unique nodeid, and restart the daemon whose id was "
+	    "wrong.");
 }
 
 static void
 version_text(uint64_t version, const char *source, struct text *line)
 {
 	if (version == VERSION_SEALED)
-		text_add(line, "%s encrypts its frames, but this node sends in clear. Set the same"
-		    " crypto_cipher on all nodes. Until then these nodes ignore each other.",
+		text_add(line, "%s encrypts its packets, but this node does not. Set the same "
+		    "crypto_cipher on all nodes. Until then these nodes ignore each other.",
 		    source);
 	else
-		text_add(line, "%s uses version %" PRIu64 " of the ring protocol, and this node"
-		    " another one, so its frames are dropped. Install the same version on all"
-		    " nodes.", source, version);
+		text_add(line, "%s uses version %" PRIu64 " of the ring protocol, and this node "
+		    "another one, so its packets are dropped. Install the same version on all "
+		    "nodes.", source, version);
 }
 
 /* Another node told this one why it ignores it. */
@@ -407,8 +423,8 @@ refused_text(const struct observer *o, const struct totem_output *output, const 
 		    " of the ring protocol. Install the same version on all nodes.", source,
 		    output->value);
 	else if (output->notice == TOTEM_NOTICE_REFUSED_OUTDATED)
-		text_add(line, "This node stays out of the cluster, because its configuration is"
-		    " outdated: node %" PRIu32 " has the newer config_version %" PRIu64 ". Copy "
+		text_add(line, "This node cannot join the cluster, because its configuration is "
+		    "outdated: node %" PRIu32 " has the newer config_version %" PRIu64 ". Copy "
 		    "that corosync.conf to this node, which then joins by itself.", output->node,
 		    output->value);
 	else
@@ -422,33 +438,36 @@ static void
 slow_text(const struct totem_output *output, struct text *line)
 {
 	if (output->notice == TOTEM_NOTICE_UNANSWERED)
-		text_add(line, "Node %" PRIu32 " wants to join but does not answer while a ring is"
-		    " formed. The ring continues without it for %" PRIu64 " s. Does unicast work"
-		    " between it and the other nodes? Is its node id used twice? Is its disk"
-		    " slow?", output->node, output->value / SEC_NS);
+		text_add(line, "Node %" PRIu32 " wants to join but does not answer while the new "
+		    "membership is formed. The cluster continues without it for %" PRIu64 " s. "
+		    "Does unicast work between it and the other nodes? Is its node id used twice? "
+		    "Is its disk slow?", output->node, output->value / SEC_NS);
 	else if (output->notice == TOTEM_NOTICE_LOSSY)
-		text_add(line, "Node %" PRIu32 " loses most packets, which holds up the ring. It"
-		    " stays outside until it answers reliably. Check its cable, its port of the"
-		    " switch and its firewall.", output->node);
+		text_add(line, "Node %" PRIu32 " has heavy packet loss, which delays the messages "
+		    "of the cluster. It is quarantined, and cannot rejoin until it answers "
+		    "reliably. Check its cable, its switch port and its firewall.", output->node);
 	else if (output->notice == TOTEM_NOTICE_HELD_UP)
-		text_add(line, "Node %" PRIu32 " has held up the ring for too long, because it"
-		    " answers late or fails again and again. It stays outside for a while. Check"
-		    " its network, and whether its machine pauses.", output->node);
+		text_add(line, "Node %" PRIu32 " has delayed the messages of the cluster for too "
+		    "long, because it answers late or fails repeatedly. It is quarantined, and "
+		    "cannot rejoin for a while. Check its network, and whether its machine pauses.",
+		    output->node);
 	else if (output->notice == TOTEM_NOTICE_PROBATION)
-		text_add(line, "Node %" PRIu32 " is flapping. It may rejoin when it has answered"
-		    " for %" PRIu64 " s without a gap, or is needed for quorum. Check its network,"
-		    " and whether its machine pauses.", output->node, output->value / SEC_NS);
+		text_add(line, "Node %" PRIu32 " is flapping. It may rejoin when it has answered "
+		    "for %" PRIu64 " s without interruption, or is needed for quorum. Check its "
+		    "network, and whether its machine pauses.", output->node,
+		    output->value / SEC_NS);
 	else if (output->notice == TOTEM_NOTICE_PARTIAL)
-		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
-		    " hear each other. It stays outside until they do.", output->node);
+		text_add(line, "Node %" PRIu32 " reaches this node, but packets between it and "
+		    "another member are lost. It cannot join until that path works.", output->node);
 	else if (output->notice == TOTEM_NOTICE_FAR)
-		text_add(line, "Node %" PRIu32 " is too far away for this ring: its round trip"
-		    " takes %" PRIu64 " ms. It stays outside until its line is faster, because it"
-		    " would delay the messages of all members.", output->node,
+		text_add(line, "Node %" PRIu32 " has too high a latency: its round trip takes "
+		    "%" PRIu64 " ms. It cannot join until its connection is faster, because it "
+		    "would delay the messages of all members.", output->node,
 		    output->value / MS_NS);
 	else
-		text_add(line, "This node cannot keep up with the frames of the others. It repeats"
-		    " less often and waits longer for silent nodes until its processor has time.");
+		text_add(line, "This node gets too little CPU time to process the packets of the "
+		    "other nodes. Until that improves, it retransmits less often and waits longer "
+		    "for unresponsive nodes.");
 }
 
 static void
@@ -462,8 +481,8 @@ notice_text(const struct observer *o, const struct totem_output *output,
 		duplicate_text(o, output, from, source, line);
 		break;
 	case TOTEM_NOTICE_CLUSTER:
-		text_add(line, "Frames of another cluster come from %s (its node %" PRIu32 ") and"
-		    " are dropped. Either totem.cluster_name differs, or the address is wrong.",
+		text_add(line, "Packets of another cluster come from %s (its node %" PRIu32 ") and "
+		    "are dropped. Either totem.cluster_name differs, or the address is wrong.",
 		    source, output->node);
 		break;
 	case TOTEM_NOTICE_VERSION:
@@ -481,17 +500,10 @@ notice_text(const struct observer *o, const struct totem_output *output,
 		refused_text(o, output, source, line);
 		break;
 	case TOTEM_NOTICE_OUTDATED:
-		text_add(line, "Node %" PRIu32 " stays out of the cluster, because its"
-		    " configuration is outdated: it has the older config_version %" PRIu64 ". It"
-		    " joins by itself when it has the current corosync.conf.", output->node,
+		text_add(line, "Node %" PRIu32 " cannot join the cluster, because its "
+		    "configuration is outdated: it has the older config_version %" PRIu64 ". It "
+		    "joins by itself when it has the current corosync.conf.", output->node,
 		    output->value);
-		break;
-	case TOTEM_NOTICE_TOKEN_LOST:
-		text_add(line, "A processor failed, forming new configuration: token timed out (%"
-		    PRIu64 "ms).", output->value / MS_NS);
-		break;
-	case TOTEM_NOTICE_CONDEMNED:
-		condemned_text(o, output->node, (enum totem_cause) output->value, line);
 		break;
 	case TOTEM_NOTICE_FAILED_TO_RECEIVE:
 	case TOTEM_NOTICE_NOT_RECEIVED:
@@ -515,6 +527,8 @@ notice_text(const struct observer *o, const struct totem_output *output,
 	case TOTEM_NOTICE_PATH_BLOCKED:
 	case TOTEM_NOTICE_PATH_MTU:
 	case TOTEM_NOTICE_PAUSED:
+	case TOTEM_NOTICE_TOKEN_LOST:
+	case TOTEM_NOTICE_CONDEMNED:
 	case TOTEM_NOTICE_UNLISTED:
 	case TOTEM_NOTICE_COUNT:
 		break;
@@ -533,6 +547,14 @@ notices_say(struct observer *o, const struct totem_output *output,
 		say_pause(o, output->value);
 		return;
 	}
+	if (output->notice == TOTEM_NOTICE_TOKEN_LOST) {
+		say_token_lost(o, output->value);
+		return;
+	}
+	if (output->notice == TOTEM_NOTICE_CONDEMNED) {
+		say_failure(o, output->node, (enum totem_cause) output->value);
+		return;
+	}
 	if ((output->notice == TOTEM_NOTICE_VERSION
 	    || output->notice == TOTEM_NOTICE_REFUSED_VERSION)
 	    && !stranger_believed(o, from, output->value))
@@ -543,10 +565,8 @@ notices_say(struct observer *o, const struct totem_output *output,
 	if (from->address != nullptr)
 		(void) net_address_text(from->address, address, sizeof address);
 	notice_text(o, output, from, address, &line);
-	if (output->notice == TOTEM_NOTICE_CONDEMNED || output->notice == TOTEM_NOTICE_TOKEN_LOST)
-		o->notices.failure_logged = true;
 	if (limiter->left_out_count > 0)
-		text_add(&line, " (%" PRIu32 " more such lines were left out.)",
+		text_add(&line, " (%" PRIu32 " similar lines were suppressed.)",
 		    limiter->left_out_count);
 	if (line.len > 0)
 		observer_say(o, LOG_WARNING, "%s", line.str);

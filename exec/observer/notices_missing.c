@@ -12,7 +12,7 @@
 static void
 lost_add(struct text *line, const struct observer *o, const char *path)
 {
-	text_add(line, " Are large frames lost on %s? See netmtu and the path's MTU.", path);
+	text_add(line, " Are large packets lost on %s? See netmtu and the path's MTU.", path);
 	if (observed_net(o)->kind == NET_UDP && !observed_net(o)->broadcast)
 		text_add(line, " Or does a switch not forward multicast there? Switches with IGMP"
 		    " snooping need a querier. With transport: udpu no multicast is needed.");
@@ -21,8 +21,8 @@ lost_add(struct text *line, const struct observer *o, const char *path)
 static void
 quarantine_add(struct text *line, uint64_t span_ns)
 {
-	text_add(line, " The ring continues without it for %" PRIu64 " s, or until its corosync is"
-	    " restarted.", span_ns / SEC_NS);
+	text_add(line, " The cluster continues without it for %" PRIu64 " s, or until its corosync "
+	    "is restarted.", span_ns / SEC_NS);
 }
 
 void
@@ -40,12 +40,12 @@ notices_missing_text(const struct observer *o, const struct totem_output *output
 		quarantine_add(line, output->value);
 		lost_add(line, o, "its path");
 	} else if (output->notice == TOTEM_NOTICE_NOT_RECEIVED) {
-		text_add(line, "some messages of this node reach no other node, although the token"
-		    " does. The other nodes continue without it for a while.");
+		text_add(line, "some messages of this node reach no other node, although the token "
+		    "does. The other nodes continue without this node for a while.");
 		lost_add(line, o, "this node's path");
 	} else {
-		text_add(line, "node %" PRIu32 " reports that some messages do not reach this node."
-		    " The other nodes continue without it for a while.", output->node);
+		text_add(line, "node %" PRIu32 " reports that some messages do not reach this "
+		    "node. The other nodes continue without this node for a while.", output->node);
 		lost_add(line, o, "this node's path");
 	}
 }

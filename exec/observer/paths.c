@@ -70,10 +70,10 @@ path_say(struct observer *o, const struct totem_output *output)
 	    o->config.ring->node_id, output->node);
 	addresses_text(o, output, addresses);
 	if (output->notice == TOTEM_NOTICE_PATH_DOWN)
-		observer_say(o, LOG_WARNING, "Link %" PRIu32 " %s is down %s. %s", link, way,
+		observer_say(o, LOG_WARNING, "Link %" PRIu32 " %s has failed %s. %s", link, way,
 		    addresses, remaining_text(output->value, all_were_down, remaining));
 	else if (output->notice == TOTEM_NOTICE_PATH_UP)
-		observer_say(o, LOG_NOTICE, "Link %" PRIu32 " %s is up again %s.", link, way,
+		observer_say(o, LOG_NOTICE, "Link %" PRIu32 " %s works again %s.", link, way,
 		    addresses);
 	else if (output->notice == TOTEM_NOTICE_PATH_LOSSY)
 		observer_say(o, LOG_WARNING, "Link %" PRIu32 " loses %" PRIu64 " %% of the "

@@ -44,17 +44,18 @@ evidence_add(struct text *line, const struct rule *one)
 	const struct totem_reason *r = &one->reason;
 
 	if (r->lasted_ns != 0)
-		text_add(line, " for %.1f s,", seconds(r->lasted_ns));
+		text_add(line, " it lasted %.1f s,", seconds(r->lasted_ns));
 	if (r->limit_ns != 0)
-		text_add(line, one->is_refusal ? " %.1f s remain," : " limit %.1f s,",
+		text_add(line, one->is_refusal ? " %.1f s remain," : " the limit is %.1f s,",
 		    seconds(r->limit_ns));
 	if (r->version != 0)
-		text_add(line, r->rule == TOTEM_RULE_OUTDATED ? " its version is %" PRIu64 ","
-		    : " version %" PRIu64 " is needed,", r->version);
+		text_add(line, r->rule == TOTEM_RULE_OUTDATED ? " its config_version is "
+		    "%" PRIu64 ","
+		    : " config_version %" PRIu64 " is needed,", r->version);
 	text_add(line, " round trip %.1f ms, %" PRIu32 " %% of the probes lost",
 	    (double) r->round_trip_ns / (double) MS_NS, r->loss_percent);
 	if (!one->is_refusal)
-		text_add(line, ", found by node %" PRIu32, r->observer_id);
+		text_add(line, ", observed by node %" PRIu32, r->observer_id);
 	else if (r->rule == TOTEM_RULE_UNHEARD)
 		text_add(line, ", the member is node %" PRIu32, r->observer_id);
 }
@@ -81,7 +82,8 @@ rules_log(struct observer *o)
 
 		if (one->is_refusal && !refusal_is_due(rules, one))
 			continue;
-		text_add(&line, one->is_refusal ? "Rule %s keeps node %" PRIu32 " out: %s."
+		text_add(&line, one->is_refusal ? "Rule %s prevents node %" PRIu32 " from joining: "
+		    "%s."
 		    : "Rule %s excludes node %" PRIu32 ": %s.", totem_rule_name(one->reason.rule),
 		    one->node_id, totem_rule_text(one->reason.rule));
 		text_add(&line, " Evidence:");

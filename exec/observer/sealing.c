@@ -16,13 +16,13 @@ static const char *
 why_text(enum crypto_verdict why)
 {
 	if (why == CRYPTO_CLEAR)
-		return "sends its frames in clear, but this node encrypts them. Set the same "
+		return "sends unencrypted packets, but this node uses encryption. Set the same "
 		    "crypto_cipher on all nodes";
 	if (why == CRYPTO_OTHER_CIPHER)
-		return "encrypts its frames with another cipher. Set the same crypto_cipher on all "
-		    "nodes";
-	return "encrypts its frames with another key. Copy the key file of one node to all, "
-	    "and reload";
+		return "encrypts its packets with another cipher. Set the same crypto_cipher on "
+		    "all nodes";
+	return "encrypts its packets with another key. Copy the key file of one node to all, and "
+	    "reload";
 }
 
 /* A new source waits for a free limiter, so many sources cannot fill the log. */
@@ -78,6 +78,6 @@ sealing_unreadable(struct observer *o, const struct net_address *source,
 	const struct heard *heard = &o->history.heard[id % HEARD_MAX];
 
 	if (id != 0 && !(heard->node_id == id && heard->member))
-		source_tell(o, source, CRYPTO_FOREIGN, "sends frames that this daemon cannot "
+		source_tell(o, source, CRYPTO_FOREIGN, "sends packets that this daemon cannot "
 		    "read. It may run Corosync 3. Use the same daemon on all nodes");
 }

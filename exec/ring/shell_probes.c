@@ -239,7 +239,7 @@ shell_probes_result(const struct shell *shell, struct text *missing)
 			missing_describe(shell, &shell->listed[i], missing);
 	}
 	if (count > NAMED_MAX)
-		text_add(missing, "; and so on for %zu more", count - NAMED_MAX);
+		text_add(missing, "; %zu more paths fail", count - NAMED_MAX);
 	return worst;
 }
 

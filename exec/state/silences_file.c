@@ -52,7 +52,7 @@ silences_file_open(const char *dir)
 	    || (n >= 0 && silences_decode(data, (size_t) n, &disk.table)))
 		return &disk.table;
 	log_line(LOG_SUBSYS_STATE, LOG_WARNING, "%s is damaged or has another format.  Only the "
-	    "record of the longest silences is lost, and it begins anew.", path);
+	    "statistics of how long nodes were unresponsive are lost.", path);
 	silences_clear(&disk.table);
 	return &disk.table;
 }
@@ -62,7 +62,8 @@ silences_file_own(uint64_t owner)
 {
 	if (disk.table.owner != 0 && disk.table.owner != owner) {
 		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "%s/" NAME " belongs to another node id or "
-		    "cluster name.  The record of the longest silences begins anew.", disk.dir);
+		    "cluster name.  The statistics of how long nodes were unresponsive are reset.",
+		    disk.dir);
 		silences_clear(&disk.table);
 	}
 	disk.table.owner = owner;
@@ -84,8 +85,8 @@ write_release(void *job)
 
 	if (w->error < 0 && disk.error == 0)
 		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "%s/" NAME " cannot be written: %s.  A "
-		    "restart would lose the latest of the longest silences.", disk.dir,
-		    strerror(-w->error));
+		    "restart would lose the latest statistics of how long nodes were unresponsive.",
+		    disk.dir, strerror(-w->error));
 	disk.error = w->error;
 	w->runs = false;
 }

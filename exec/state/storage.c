@@ -157,8 +157,9 @@ holders_done(void *, void *job)
 
 	if (w->error != 0 && disk.holders_error == 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The file ring-promises in the state "
-		    "directory can be neither written nor removed.  If this node restarts for the "
-		    "repair, remove the file before the daemon starts.");
+		    "directory can be neither written nor removed.  It lists the quorum leases "
+		    "that this node has granted.  Repair the disk.  If that needs a reboot, remove "
+		    "the outdated file before the daemon starts.");
 	disk.holders_error = w->error;
 	disk.user.holders_stored(disk.user.context, w->error == 0);
 }

@@ -157,7 +157,7 @@ totem_cause_name(enum totem_cause cause)
 		[TOTEM_CAUSE_FAILED_TO_RECEIVE] = "failed to receive",
 		[TOTEM_CAUSE_PARTITIONED] = "partitioned", [TOTEM_CAUSE_COMMAND] = "command",
 		[TOTEM_CAUSE_FRAME_SIZE] = "frame size", [TOTEM_CAUSE_LOSSY] = "lossy",
-		[TOTEM_CAUSE_HELD_UP] = "held up the ring",
+		[TOTEM_CAUSE_HELD_UP] = "degraded",
 	};
 
 	return cause < TOTEM_CAUSE_COUNT ? name[cause] : "?";

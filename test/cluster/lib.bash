@@ -540,8 +540,8 @@ logs_clear()
 departed()
 {
 	local words="is gone .$2"
-	[ "$2" != left ] || words="has announced its leave"
-	until_true 5 grep -q "Node $1 .n$1. $words" "$work"/n*/daemon.log
+	[ "$2" != left ] || words="has (announced its leave|left cleanly)"
+	until_true 5 grep -q -E "Node $1 .n$1. $words" "$work"/n*/daemon.log
 }
 
 log_show()

@@ -163,13 +163,13 @@ history_check(void)
 	record_event(&recorder_history, SITE_CONFIGURATION, ++now_ns, 1, 1, 1, 2);
 	record_event(&recorder_history, SITE_STALLED, ++now_ns, 0, SEC_NS);
 	record_event(&recorder_history, SITE_PAUSED, ++now_ns, 0, SEC_NS / 5);
-	FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "fencing.  Its record ends"));
+	FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "fenced.  Its flight record"));
 	for (unsigned int count = 7; count < 5000; count *= 5) {
 		for (unsigned int i = 0; i < count; i++) {
 			record_event(&recorder_history, SITE_QUORUM, now_ns, 0, 1);
 			recorder_text(SITE_LEAVING, 0, map, "some\none", 8);
 		}
-		FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "by some?one.  Its rec"));
+		FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "by some?one.  Its fli"));
 	}
 	record_event(&recorder_history, SITE_PAUSED, now_ns, 0, SEC_NS);
 	record_event(&recorder_causes, SITE_PAUSE_CAUSE, now_ns, 0, SEC_NS, PAUSE_PAGING);

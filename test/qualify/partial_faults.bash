@@ -184,7 +184,7 @@ restarts_complete()
 }
 
 disk_freeze() { fsfreeze -f "$work/n$a/volume"; }
-write_is_late() { since_mark "$work/n$a/daemon.log" | grep -q 'ring number .* slow or hangs'; }
+write_is_late() { since_mark "$work/n$a/daemon.log" | grep -q 'ring id .* slow or hangs'; }
 
 restarts_overlap()
 {

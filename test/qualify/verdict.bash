@@ -502,7 +502,7 @@ hang_aborts_omit()	# LOG...
 crashes_print()
 {
 	hang_aborts_omit "$work"/n?/daemon.log "$work/commands" |
-		grep -E 'Traceback|code=dumped|status=(4|6|7|11)/[A-Z]|was ended by signal'
+		grep -E 'Traceback|code=dumped|status=(4|6|7|11)/[A-Z]|was (ended|killed) by signal'
 	grep -H 'worker.service: Failed' "$work"/n?/daemon.log | grep -v -F -f "$work/starved"
 }
 

@@ -41,8 +41,8 @@ health_line(const struct health *health, size_t *at, char line[HEALTH_LINE_BYTES
 		const size_t kind = *at / health->count;
 
 		if (kind == 0 && node->sick != 0)
-			(void) snprintf(line, HEALTH_LINE_BYTES, "Node %" PRIu32 "%s holds up the "
-			    "ring.", node->id,
+			(void) snprintf(line, HEALTH_LINE_BYTES, "Node %" PRIu32 "%s is degraded "
+			    "and delays messages.", node->id,
 			    node->sick == 1 ? ", or the path between it and this node," : "");
 		else if (kind == 1 && node->id == health->bypassed)
 			(void) snprintf(line, HEALTH_LINE_BYTES, "The token bypasses node %" PRIu32

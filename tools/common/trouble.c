@@ -18,19 +18,19 @@ trouble_advice(cs_error_t error)
 		return "no daemon answers: start corosync, or see its log if it runs (it may still "
 		    "wait for its address); COROSYNC_INSTANCE says which one is asked";
 	case CS_ERR_VERSION:
-		return "the corosync that runs here is of another kind, and only its own tools and "
-		    "libraries can talk to it";
+		return "Corosync 3 is running here instead of the cluster executive, and only its "
+		    "own tools and libraries can connect to it";
 	case CS_ERR_TRY_AGAIN:
-		return "the daemon runs, but it waits for its network address or its first ring "
-		    "(see its log), synchronises, or has too much to do: try again";
+		return "the daemon is waiting for its network address (see its log), is forming a "
+		    "membership, or is overloaded: try again";
 	case CS_ERR_ACCESS:
-		return "this user may not: run it as root, or let the administrator add the user "
+		return "permission denied: run it as root, or let the administrator add the user "
 		    "to uidgid in corosync.conf, with \"rights: change\" for changes";
 	case CS_ERR_NO_MEMORY:
-		return "memory is short, here or in the daemon: see its log";
+		return "this program or the daemon is out of memory: see the daemon's log";
 	case CS_ERR_NO_RESOURCES:
 		return "the daemon has as many clients as system.client_limit in corosync.conf "
-		    "allows, or descriptors are short here or there: see its log";
+		    "allows, or it or this program is out of file descriptors: see its log";
 	default:	/* tidy: open set: a newer library may have more */
 		return "";
 	}

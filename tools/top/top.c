@@ -37,9 +37,9 @@ usage(FILE *to)
 	    "       " PROGRAM " --once [--json]\n"
 	    "       " PROGRAM " --metrics[=FILE] [--interval SECONDS]\n"
 	    "Shows the ring, its links, groups and clients in the terminal; q quits.\n"
-	    "  -i, --interval SECONDS  time between two looks, from 0.1 on (2)\n"
-	    "  -1, --once              print it once as text: numbers since the start\n"
-	    "  -j, --json              print it once as JSON\n"
+	    "  -i, --interval SECONDS  refresh interval, at least 0.1 (default 2)\n"
+	    "  -1, --once              print once as text, with totals since the start\n"
+	    "  -j, --json              print once as JSON\n"
 	    "  -m, --metrics[=FILE]    write metrics for Prometheus, with --interval repeatedly\n"
 	    "  -h, --help              print this and exit\n"
 	    "  -V, --version           print the version and exit\n"
@@ -143,7 +143,7 @@ once(const struct options *options, struct source *source, cs_error_t *last)
 	error = view_read(source, &view);
 	patience_end();
 	if (error != CS_OK && error != *last)
-		trouble_say(error, PROGRAM ": cannot ask the daemon");
+		trouble_say(error, PROGRAM ": cannot query the daemon");
 	*last = error;
 	r = output_write(options, view);
 	(void) view_free(view);
@@ -199,8 +199,7 @@ main(int argc, char **argv)
 	if (options.output == OUTPUT_METRICS && options.file == nullptr && optind < argc)
 		options.file = argv[optind++];
 	if (optind < argc) {
-		(void) fprintf(stderr, PROGRAM ": does not know what to do with \"%s\"\n",
-		    argv[optind]);
+		(void) fprintf(stderr, PROGRAM ": unexpected argument \"%s\"\n", argv[optind]);
 		usage(stderr);
 		return EXIT_FAILURE;
 	}

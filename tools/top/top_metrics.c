@@ -90,10 +90,13 @@ static void
 witness(FILE *to, const struct witness_keys *keys)
 {
 	static const char *const about[][2] = {
-		{ "witness_in_effect", "1: the voters in effect have a witness." },
+		{ "witness_in_effect", "1: the cluster uses a witness (shared storage) to break "
+		    "ties." },
 		{ "witness_usable", "1: this node can use the witness." },
-		{ "witness_protects", "1: each half of the nodes could go on now." },
-		{ "witness_has_vote", "1: this ring is a half, and has the vote of the witness." },
+		{ "witness_protects", "1: either half of the nodes would stay quorate if the other "
+		    "half failed now." },
+		{ "witness_has_vote", "1: this partition has exactly half of the votes, and the "
+		    "witness votes for it." },
 	};
 	const bool value[] = { keys->in_effect, keys->usable, keys->protects, keys->has_vote };
 
@@ -110,8 +113,8 @@ nodes(FILE *to, const struct view *view)
 {
 	static const char name[] = "node_round_trip_seconds";
 	static const char *const about[][2] = {
-		{ "node_member", "1: the node is in the ring of this one." },
-		{ "node_heard", "1: frames of the node arrive." },
+		{ "node_member", "1: the node is in the same membership as this node." },
+		{ "node_heard", "1: this node receives packets from the node." },
 	};
 
 	for (size_t i = 0; i < sizeof about / sizeof about[0]; i++) {
@@ -141,9 +144,10 @@ static void
 faults(FILE *to, const struct view *view)
 {
 	static const char *const about[][2] = {
-		{ "node_sick", "2: the node holds up the ring; 1: it does, or the path to it." },
-		{ "node_bypassed", "1: the token bypasses the node." },
-		{ "node_bridged", "1: frames reach the node only through a third one." },
+		{ "node_sick", "2: the node is degraded and delays messages; 1: the node or the "
+		    "path to it is degraded." },
+		{ "node_bypassed", "1: the token skips the node, because it is unresponsive." },
+		{ "node_bridged", "1: packets reach the node only through a relay node." },
 	};
 
 	for (size_t i = 0; i < sizeof about / sizeof about[0]; i++) {
@@ -168,7 +172,7 @@ links(FILE *to, const struct view *view)
 		{ "link_tx_connected", "1: packets to the member arrive over the link." },
 		{ "link_rx_connected", "1: packets from the node arrive over the link." },
 		{ "link_in_use", "1: messages for the node travel over the link." },
-		{ "link_loss_ratio", "Part of the packets to the node that a lossy link drops." },
+		{ "link_loss_ratio", "Packet loss on the link to the node, if it is significant." },
 		{ "link_mtu_bytes", "Largest packet that is known to pass; 0: not known." },
 		{ "link_round_trip_seconds", "Round trip over the link; 0: not known." },
 	};

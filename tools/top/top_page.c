@@ -166,18 +166,19 @@ ring(const struct page *page, const struct view *view)
 	row_add(&row, "Ring      %zu of %zu nodes", members, view->node_count);
 	if (view->has_quorum)
 		row_add(&row, ", %s, ring %" PRIu32 ".%" PRIx64, !view->quorate ? "NO QUORUM"
-		    : view->has_provider ? "quorum" : "no quorum provider",
-		    view->ring.nodeid, view->ring.seq);
+		    : view->has_provider ? "quorate" : "no quorum provider", view->ring.nodeid,
+		    view->ring.seq);
 	if (view->newer_version != 0)
 		row_add(&row, ", NEEDS config_version %" PRIu64, view->newer_version);
 	if (view->witness.exists)
-		row_add(&row, ", %s", view->witness.protects ? "witness" : "UNPROTECTED");
+		row_add(&row, ", %s", view->witness.protects ? "witness" : "WITNESS CANNOT BREAK A "
+		    "TIE");
 	if (gathers)
 		row_add(&row, ", FORMING A NEW RING (attempt %" PRIu64 ")",
 		    view->count[COUNT_ATTEMPTS]);
 	if (view->known[COUNT_ROTATION] && view->count[COUNT_ROTATION] > 0) {
 		duration(view->count[COUNT_ROTATION], text);
-		row_add(&row, ", the token takes %s", text);
+		row_add(&row, ", token rotation %s", text);
 	}
 	row_end(page, &row, gathers || (view->has_quorum && !view->quorate) ? STYLE_BAD
 	    : STYLE_GOOD);
@@ -237,12 +238,12 @@ window(const struct page *page, const struct span *span)
 {
 	static const struct { enum count count; const char *name; } limits[] = {
 		{ COUNT_LIMIT_CLIENTS, "slow clients" }, { COUNT_LIMIT_NODE, "slow node" },
-		{ COUNT_LIMIT_RING, "ring" }, { COUNT_LIMIT_OWN, "own" },
-		{ COUNT_LIMIT_VISIT, "visit" },
+		{ COUNT_LIMIT_RING, "shared window" }, { COUNT_LIMIT_OWN, "congestion window" },
+		{ COUNT_LIMIT_VISIT, "maximum per token" },
 	};
 	struct row row = { .len = 0 };
 	uint64_t all = grown(span, COUNT_LIMIT_NOT), most = 0;
-	const char *comma = "; limits: ";
+	const char *comma = "; limited by: ";
 
 	if (!span->now->known[COUNT_WINDOW])
 		return;
@@ -272,16 +273,16 @@ losses(const struct page *page, const struct span *span)
 	struct row row = { .len = 0 };
 	uint64_t all = 0;
 
-	row_add(&row, "Repeated  ");
+	row_add(&row, "Resent    ");
 	add_count(&row, span, COUNT_REPEATED_OWN, "own frames");
-	add_count(&row, span, COUNT_REPEATED_OTHERS, "of others");
-	add_count(&row, span, COUNT_REPEATED_RECOVERY, "of old rings");
+	add_count(&row, span, COUNT_REPEATED_OTHERS, "for other nodes");
+	add_count(&row, span, COUNT_REPEATED_RECOVERY, "in recovery");
 	add_count(&row, span, COUNT_TOKENS_TIMEOUT, "tokens");
 	if (span->now->known[COUNT_REPEATED_OWN])
 		row_end(page, &row, STYLE_PLAIN);
 	row = (struct row) { .len = 0 };
 	row_add(&row, "Lost      ");
-	add_count(&row, span, COUNT_LACKED, "requested");
+	add_count(&row, span, COUNT_LACKED, "frames requested again");
 	add_count(&row, span, COUNT_NO_ROOM_RECEIVED, "receive buffer full");
 	add_count(&row, span, COUNT_NO_ROOM_SENT, "send buffer full");
 	for (size_t i = 0; i < sizeof lost / sizeof lost[0]; i++)
@@ -358,7 +359,7 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 	duration(view->silence_limit_ms * 1000, limit);
 	row_add(&row, "      NODE ");
 	row_cell(&row, "NAME", width);
-	row_add(&row, "STATE     ROUND TRIP  PACKET ADDRESS         SILENCE/LIMIT");
+	row_add(&row, "STATE     ROUND TRIP     MTU ADDRESS         PAUSE/TIMEOUT");
 	row_end(page, &row, STYLE_HEAD);
 	for (size_t k = 0; k < shown; k++) {
 		const size_t i = order[k];
@@ -369,7 +370,7 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 		text_plain(node->name, strlen(node->name), text, sizeof text);
 		row_cell(&row, text, width);
 		row_cell(&row, node->local ? "this node" : node->ignored ? "ignored" : member
-		    ? "member" : node->connected ? "outside" : "not heard", 9);
+		    ? "member" : node->connected ? "nonmember" : "no reply", 9);
 		if (node->round_trip_ns == 0 || node->local || !node->connected)
 			(void) snprintf(text, sizeof text, "-");
 		else
@@ -398,8 +399,8 @@ link_row(const struct page *page, const corosync_cfg_link_t *link, enum style st
 		(void) snprintf(loss, sizeof loss, "%.1f %%", link->loss_permille / 10.0);
 	row_add(&row, "%10u %-4u %-11s %7s %10s  %6u %s", link->nodeid, link->link,
 	    link->connected ? link->in_use ? "in use" : "connected" : !link->enabled ? "disabled"
-	    : link->rx_connected ? "only from" : link->tx_connected ? "only to" : "down",
-	    loss, trip, link->mtu, link->address);
+	    : link->rx_connected ? "rx only" : link->tx_connected ? "tx only" : "down", loss, trip,
+	    link->mtu, link->address);
 	row_end(page, &row, style);
 }
 
@@ -411,7 +412,7 @@ links(const struct page *page, const struct span *span, size_t shown)
 	struct row row = { .len = 0 };
 	size_t done = 0;
 
-	row_add(&row, "   TO NODE LINK STATE          LOSS ROUND TRIP  PACKET ADDRESS");
+	row_add(&row, "   TO NODE LINK STATE          LOSS ROUND TRIP     MTU ADDRESS");
 	row_end(page, &row, STYLE_HEAD);
 	for (int bad = 1; bad >= 0; bad--) {
 		for (size_t i = 0; i < view->link_count && done < shown; i++) {
@@ -449,10 +450,12 @@ groups(const struct page *page, const struct span *span, size_t shown)
 	row_end(page, &row, STYLE_HEAD);
 	for (size_t i = 0; i < shown; i++) {
 		const struct cpg_name *group = &view->member[at].group;
+		/* Many programs, such as Pacemaker, count the final NUL in the length. */
+		const bool has_nul = group->length > 0 && group->value[group->length - 1] == '\0';
 		size_t count = view_group(view, at);
 
 		row_add(&row, "%10zu ", count);
-		text_plain(group->value, group->length, text, sizeof text);
+		text_plain(group->value, group->length - has_nul, text, sizeof text);
 		row_cell(&row, text, width);
 		for (size_t k = at; k < at + count && row.len < ROW_BYTES - 32; k++)
 			row_add(&row, "%" PRIu32 ":%" PRIu32 " ", view->member[k].node_id,

@@ -120,7 +120,7 @@ screen_draw(void)
 		    cs_strerror(shared.error), trouble_advice(shared.error));
 		(void) mvaddstr(0, 0, text);
 	} else
-		(void) mvaddstr(0, 0, "Asking the daemon");
+		(void) mvaddstr(0, 0, "Connecting to the daemon");
 	if (shared.now != nullptr && silent_ms > shared.interval_ms + LATE_MS) {
 		(void) snprintf(text, sizeof text, "The daemon has not answered for %u s: it is "
 		    "stopped or the machine is overloaded", (unsigned int) (silent_ms / 1000));
@@ -159,12 +159,12 @@ static bool
 terminal_open(void)
 {
 	if (isatty(STDIN_FILENO) == 0 || isatty(STDOUT_FILENO) == 0) {
-		(void) fputs(PROGRAM ": this is no terminal: use --once, --json or --metrics\n",
-		    stderr);
+		(void) fputs(PROGRAM ": the output is not a terminal: use --once, --json or "
+		    "--metrics\n", stderr);
 		return false;
 	}
 	if (newterm(nullptr, stdout, stdin) == nullptr) {
-		(void) fputs(PROGRAM ": the terminal is not known here: set TERM, or use --once\n",
+		(void) fputs(PROGRAM ": the terminal type is unknown: set TERM, or use --once\n",
 		    stderr);
 		return false;
 	}

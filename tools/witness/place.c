@@ -48,7 +48,7 @@ refuse_error(const char *path, const char *done, int error)
 		return refuse(path, "is in use on this node, for example by a mount, LVM or "
 		    "multipath");
 	return refuse(path, "cannot be %s%s (%s)", done, error == -EINVAL
-	    ? " past the caches, with O_DIRECT" : "", strerror(-error));
+	    ? " with direct I/O (O_DIRECT)" : "", strerror(-error));
 }
 
 static bool
@@ -85,7 +85,7 @@ witness_is(const char *path, int fd, uint64_t id)
 	if (r < 0 && r != -ENODATA)
 		return refuse_error(path, "read", r);
 	if (r < 0 || !witness_head_decode(storage_buffer[0], &head))
-		return refuse(path, "exists and is no witness, so it is left as it is");
+		return refuse(path, "exists and is not a witness, so it is left as it is");
 	return head.id == id || refuse_other(path, &head);
 }
 
@@ -94,8 +94,8 @@ witness_is(const char *path, int fd, uint64_t id)
 static void
 served_warn(const char *path, const char *storage)
 {
-	fprintf(stderr, WITNESS_PROGRAM ": warning: %s is on %s, which helps only if it works "
-	    "without either half of the nodes and without their quorum.\n", path, storage);
+	fprintf(stderr, WITNESS_PROGRAM ": warning: %s is on %s, which helps only if it stays "
+	    "available when either half of the nodes fails and quorum is lost.\n", path, storage);
 }
 
 /* `existing` is the path or its directory. */
@@ -107,7 +107,7 @@ storage_suits(const char *path, const char *existing)
 	uint32_t type;
 
 	if (realpath(existing, real) == nullptr || statfs(real, &system) < 0)
-		return refuse_error(path, "made", -errno);
+		return refuse_error(path, "created", -errno);
 	type = (uint32_t) system.f_type;
 	if (witness_path_is_proxmox(real))
 		return refuse(path, "%s", witness_path_fault("/etc/pve"));
@@ -175,9 +175,9 @@ new_file_suits(const char *path)
 	/* This is a misspelt device, or one that this node does not see. */
 	if (realpath(directory, real) != nullptr && strncmp(real, "/dev/shm", 8) != 0
 	    && (strcmp(real, "/dev") == 0 || strncmp(real, "/dev/", 5) == 0))
-		return refuse(path, "is no device of this node");
+		return refuse(path, "is not a device on this node");
 	return storage_suits(path, directory)
-	    && (access(directory, W_OK) == 0 || refuse_error(path, "made", -errno));
+	    && (access(directory, W_OK) == 0 || refuse_error(path, "created", -errno));
 }
 
 bool

@@ -31,7 +31,7 @@ id_parse(const char *text, uint64_t *ret_id)
 	*ret_id = text == nullptr ? 0 : strtoull(text, nullptr, 16);
 	return text == nullptr
 	    || (strlen(text) == 16 && strspn(text, "0123456789abcdefABCDEF") == 16)
-	    || refuse(text, "is no id of a witness, which has 16 hexadecimal digits");
+	    || refuse(text, "is not a witness id, which has 16 hexadecimal digits");
 }
 
 static bool
@@ -42,7 +42,7 @@ number_parse(const char *text, uint32_t least, uint32_t *ret_number)
 	*ret_number = (uint32_t) number;
 	return (text[0] != '\0' && text[strspn(text, "0123456789")] == '\0' && number >= least
 	    && number <= UINT32_MAX)
-	    || refuse(text, "is no number from %" PRIu32 " to %" PRIu32, least, UINT32_MAX);
+	    || refuse(text, "is not a number from %" PRIu32 " to %" PRIu32, least, UINT32_MAX);
 }
 
 static bool
@@ -79,7 +79,7 @@ content_read(const char *path, int fd, struct content *content)
 	if (r < 0)
 		return refuse_error(path, fd < 0 ? "opened" : "read", r);
 	if (!witness_head_decode(content->blocks, &content->head))
-		return refuse(path, "is no witness");
+		return refuse(path, "is not a witness");
 	r = storage_read_data(fd, 0, WITNESS_BLOCKS(content->head.count), &content->blocks);
 	if (r < 0)
 		return refuse_error(path, "read", r);
@@ -248,7 +248,7 @@ file_create(const char *path, const struct witness_head *head)
 
 	/* Linux makes the file before it refuses O_DIRECT. */
 	if (fd < 0 && fd != -EINVAL)
-		return refuse_error(path, "made", fd);
+		return refuse_error(path, "created", fd);
 	if (fd < 0)
 		(void) refuse_error(path, "opened", fd);
 	else if (blocks_write(path, fd, head) && is_written(path, name_sync(path)))
@@ -311,11 +311,11 @@ static bool
 usage(FILE *to)
 {
 	fputs("usage: " WITNESS_PROGRAM " COMMAND PATH [ARGUMENT...]\n"
-	    "Works on the shared file or disk that decides between two halves of a cluster.\n"
+	    "Manages the shared file or disk that breaks the tie when a cluster splits in half.\n"
 	    "To give a cluster a witness, use \"corosync-setup witness PATH\".\n"
 	    "  show PATH                        print what the witness has stored\n"
-	    "  probe PATH [OLD_ID]              check that a witness may be made there\n"
-	    "  create PATH NODEID,... [OLD_ID]  make a witness, and print its id\n"
+	    "  probe PATH [OLD_ID]              check that a witness can be created there\n"
+	    "  create PATH NODEID,... [OLD_ID]  create a witness, and print its id\n"
 	    "  mark PATH ID NODEID COUNT        write a number, to test a new witness\n"
 	    "  erase PATH ID                    remove the witness\n"
 	    "  -h, --help                       print this and exit\n", to);

@@ -64,7 +64,7 @@ device_find(struct verbs_port *port, const struct net_address *local, char why[V
 		    "loaded?");
 	if (fcntl(port->events->fd, F_SETFL, O_NONBLOCK) < 0
 	    || port->cm->create_id(port->events, &port->id, port, RDMA_PS_UDP) < 0)
-		return refuse(why, errno, "librdmacm cannot make an identifier");
+		return refuse(why, errno, "librdmacm cannot create a connection identifier");
 	if (local->sa.any.sa_family == AF_INET6) {
 		raw = &local->sa.v6.sin6_addr;
 		bind.sa.v6.sin6_port = 0;
@@ -117,7 +117,7 @@ device_ask(struct verbs_port *port, const struct net_address *local, char why[VE
 	r = ibv_query_port(port->id->verbs, port->id->port_num, &attr);
 	if (r != 0) {
 		port->has_device = false;
-		return refuse(why, r, "%s cannot be asked for its state", port->info.name);
+		return refuse(why, r, "the state of %s cannot be read", port->info.name);
 	}
 	if (attr.state != IBV_PORT_ACTIVE) {
 		cm_down_set(local, port->id->verbs, port->id->port_num);
@@ -148,7 +148,7 @@ memory_register(struct verbs_port *port, char why[VERBS_WHY_MAX])
 	memory = mmap(nullptr, port->memory_bytes, PROT_READ | PROT_WRITE,
 	    MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (memory == MAP_FAILED)
-		return refuse(why, errno, "there is no memory for frames");
+		return refuse(why, errno, "there is no memory for packet buffers");
 	port->memory = memory;
 	(void) madvise(memory, port->memory_bytes, MADV_DONTFORK);
 	port->send.memory = port->memory;
@@ -196,17 +196,17 @@ queues_make(struct verbs_port *port, char why[VERBS_WHY_MAX])
 	port->receive.channel = ibv_create_comp_channel(device);
 	if (port->receive.channel == nullptr
 	    || fcntl(port->receive.channel->fd, F_SETFL, O_NONBLOCK) < 0)
-		return refuse(why, errno, "%s has no channel for completions", port->info.name);
+		return refuse(why, errno, "%s cannot create a completion channel", port->info.name);
 	port->receive.completions = ibv_create_cq(device, (int) port->receive.slot_count, nullptr,
 	    port->receive.channel, 0);
 	port->send.completions = ibv_create_cq(device, (int) SEND_REQUESTS, nullptr, nullptr, 0);
 	if (port->receive.completions == nullptr || port->send.completions == nullptr)
-		return refuse(why, errno, "%s has no room for completions", port->info.name);
+		return refuse(why, errno, "%s cannot create a completion queue", port->info.name);
 	r = queue_pair_make(port);
 	if (r < 0)
-		return refuse(why, -r, "%s cannot make a queue pair", port->info.name);
+		return refuse(why, -r, "%s cannot create a queue pair", port->info.name);
 	if (ibv_query_qp(port->id->qp, &attr, IBV_QP_QKEY, &init) != 0)
-		return refuse(why, errno, "%s does not tell the key of the queue pair",
+		return refuse(why, errno, "%s does not report the key of the queue pair",
 		    port->info.name);
 	if (init.cap.max_inline_data < port->send.inline_bytes_max)
 		port->send.inline_bytes_max = init.cap.max_inline_data;
@@ -280,7 +280,7 @@ port_begin(struct verbs_port *port, const struct verbs_config *config, char why[
 	port->receive.slot_count = receive_slots(port);
 	port->domain = ibv_alloc_pd(port->id->verbs);
 	if (port->domain == nullptr)
-		return refuse(why, errno, "%s cannot make a protection domain", port->info.name);
+		return refuse(why, errno, "%s cannot create a protection domain", port->info.name);
 	r = memory_register(port, why);
 	if (r == 0)
 		r = queues_make(port, why);

@@ -110,7 +110,7 @@ link_begin()
 	pulled=${port%-0}
 	in_switch ip link set "$pulled" down
 }
-link_shows() { logged "Link $((dice % 2)) from .* is down"; }
+link_shows() { logged "Link $((dice % 2)) from .* has failed"; }
 link_end() { in_switch ip link set "$pulled" up; }
 
 # A path drops larger packets without a word.

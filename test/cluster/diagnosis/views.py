@@ -74,7 +74,7 @@ def top(text: str) -> Iterator[str]:
     assert "NODE NAME" in text, "there is no table of nodes"
     yield from re.findall("NO QUORUM", text)
     yield from re.findall(r"^Fault +(.*)", text, re.M)
-    absent = re.findall(r"^ +\d n(\d) +(not heard|outside|ignored)", text, re.M)
+    absent = re.findall(r"^ +\d n(\d) +(no reply|nonmember|ignored)", text, re.M)
     yield from (f"n{node} {state}" for node, state in absent)
     for node, link, state, loss in re.findall(r"^ +(\d) (\d) +([a-z ]+?) +(-|\S+ %)", text, re.M):
         if node in dict(absent):

@@ -474,7 +474,7 @@ check "objctl -w without a value: message" \
 ignored()		# TOOL TEXT
 {
 	grep -q -F "corosync-$1: $2" "$dir/err" && grep -q 'stored, but has no effect' "$dir/err" &&
-		text_wait log "have no effect: the database: $2"
+		text_wait log "have no effect: cmap: $2"
 }
 check "objctl -w with an invalid setting" run 0 corosync-objctl -w totem.token=abc
 check "objctl says that it has no effect" ignored objctl "totem.token: 'abc' is not allowed"

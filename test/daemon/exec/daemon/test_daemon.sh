@@ -174,7 +174,7 @@ check "missing configuration file" status 8 -t -c "$dir/none"
 check "node id that is not in the list" status 8 "$@" --nodeid 7
 check "run directory that cannot be made" status 16 "$@" --run-dir /proc/no/where
 check "missing engine directory: exit status" status 13 "$@" -e "$dir/none"
-check "missing engine directory: message" said "cannot start: the engines of $dir/none"
+check "missing engine directory: message" said "cannot start: the service engines in $dir/none"
 rm -f "$dir/log"
 
 echo "no module" >"$dir/engines/broken.so"
@@ -249,7 +249,7 @@ check "start before a crash" status 0 "$@"
 pid=$(daemon_pid)
 kill -SEGV "$pid"
 check "SIGSEGV ends the daemon" gone "$pid"
-check "the log reports SIGSEGV" logged "corosync: ended by SIGSEGV"
+check "the log reports SIGSEGV" logged "corosync: killed by SIGSEGV"
 rm -f "$dir/log"
 head -c 20 "$dir/state/ringstate" >"$dir/state/cut"
 mv "$dir/state/cut" "$dir/state/ringstate"
@@ -290,7 +290,7 @@ for what in directory file; do
 	rm -rf "$dir/state" "$dir/log"
 	if [ $what = directory ]; then
 		mkdir -p "$dir/state/ringstate"
-		words="state/ringstate cannot be read: Is a directory.  .*Move away what is there"
+		words="state/ringstate cannot be read: Is a directory.  .*Move it away"
 	else
 		: >"$dir/state"
 		words="state directory $dir/state cannot be written: Not a directory.  Move away"
@@ -360,7 +360,7 @@ check "missing address: the file decides about its settings" sh -c \
 check "missing address: the setting can be changed later" grep -q CS_ERR_TRY_AGAIN "$dir/asked"
 COROSYNC_INSTANCE=$name ./corosync-cpgtool >"$dir/asked" 2>&1
 check "missing address: there are no process groups yet" grep -q \
-	"the daemon runs, but it waits for its network address" "$dir/asked"
+	"the daemon is waiting for its network address" "$dir/asked"
 kill -TERM "$pid"
 check "missing address: a signal ends the daemon" gone "$pid"
 check "missing address: the daemon ends with status 0" logged "exiting with status 0"
@@ -422,7 +422,8 @@ sed "s/port: $port/port: $((10000 + $$ % 10000))/; s|$dir/log|$dir/log.2|" "$dir
 	>"$dir/taken"
 check "occupied sockets: exit status" status 13 "$@" -c "$dir/taken" -e "$(pwd)/.libs" \
 	--run-dir "$dir/run.2" --state-dir "$dir/state.2"
-check "occupied sockets: reason" said "cannot start: the engines of .*: Address already in use"
+check "occupied sockets: reason" \
+	said "cannot start: the service engines in .*: Address already in use"
 check "occupied sockets: the log names the socket and a remedy" grep -q \
 	"listens at its socket @corosync.ipc/cpg.$name. End that" "$dir/log.2"
 kill -STOP "$pid"

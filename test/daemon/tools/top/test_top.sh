@@ -36,7 +36,7 @@ has corosync.prom "corosync_up 0"
 run 1 --interval 0
 has err "from 0.1 to 3600"
 run 1 --once more
-has err 'does not know what to do with "more"'
+has err 'unexpected argument "more"'
 run 1
 has err "--once"
 run 0 --help
@@ -56,10 +56,16 @@ wait_for sh -c './corosync-cmapctl -m stats stats.latency.samples | grep "= [1-9
 
 # --- text
 run 0 --once
-has out "Cluster   bank, seen by node 1 (one)" "1 of 1 nodes, quorum" "this node" "127.0.0.1"
+has out "Cluster   bank, seen by node 1 (one)" "1 of 1 nodes, quorate" "this node" "127.0.0.1"
 has out 'Zürich "x"\\ \x1B[31m\xC3' "cpgload" " on average, 50 % below "
 LC_ALL=C run 0 --once
 has out 'Z\xC3\xBCrich "x"\\ \x1B[31m\xC3'
+
+test/cluster/cpgload --group attrd --nul --seconds 60 --rate 1 > /dev/null &
+processes="$processes $!"
+wait_for sh -c './corosync-top --once | grep " attrd  "' || fail "the NUL of a name is shown"
+kill $!
+wait_for sh -c '! ./corosync-top --once | grep attrd' || fail "the group stays"
 
 # --- metrics
 run 0 --metrics "$dir/corosync.prom"

@@ -264,7 +264,7 @@ START_TEST(all_names_on_one_loopback_address)
 	node_add(1, "alpha", 5405, "127.0.0.1");
 	node_add(2, "beta", 5405, "127.0.0.1");
 	ck_assert_int_eq(find(), -EAGAIN);
-	ck_assert_ptr_nonnull(strstr(why, "our own address 'alpha' (node 1) is a loopback"));
+	ck_assert_ptr_nonnull(strstr(why, "node's address 'alpha' (node 1) is a loopback"));
 }
 END_TEST
 
@@ -313,7 +313,7 @@ START_TEST(ids_from_addresses)
 	ck_assert_ptr_nonnull(strstr(why, "node 'beta' is made from its IPv4 address"));
 	answers[1] = answers[0];
 	ck_assert_int_eq(find(), -EAGAIN);
-	ck_assert_ptr_nonnull(strstr(why, "'alpha' and 'beta' have one id, 167837701"));
+	ck_assert_ptr_nonnull(strstr(why, "'alpha' and 'beta' have the same id, 167837701"));
 	/* The name has only a loopback address, so the address that is used instead gives the
 	 * id. */
 	setup();
@@ -387,7 +387,8 @@ START_TEST(no_family_in_common)
 	node_add(1, "10.1.0.5", 5405, nullptr);
 	node_add(2, "beta", 5405, "fd00::6");
 	ck_assert_int_eq(find(), -EAGAIN);
-	ck_assert_str_eq(why, "our address '10.1.0.5' (node 1) is of another family than those of "
+	ck_assert_str_eq(why, "this node's address '10.1.0.5' (node 1) has another IP version "
+	    "than those of "
 	    "the other nodes; looked for: 10.1.0.5 (node 1), beta = fd00::6 (node 2); give all "
 	    "nodes IPv4 addresses, or all IPv6 addresses");
 }
@@ -400,7 +401,8 @@ START_TEST(family_switched_off)
 	node_add(2, "beta", 5405, "10.1.0.5 fd00::5");
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_str_eq(why, "the node 'beta' (node 2) has the IPv6 address fd00::5, which the "
-	    "ring uses, but this machine lacks it; this machine has: 10.1.0.5, 127.0.0.1, ::1; add "
+	    "cluster uses, but this machine lacks it; this machine has: "
+	    "10.1.0.5, 127.0.0.1, ::1; add "
 	    "this address, or set ip_version: ipv4 in the section totem on all nodes");
 	config.ip_version = CONFIG_IP_4;
 	ck_assert_int_eq(find(), 0);
@@ -416,7 +418,8 @@ START_TEST(group_of_another_family)
 	ck_assert(!why_group(why, &config, &found));	/* nothing is sent to the group */
 	config.transport = CONFIG_TRANSPORT_UDP;
 	ck_assert(why_group(why, &config, &found));
-	ck_assert_ptr_nonnull(strstr(why, "address 10.1.0.5 is an IPv4 address, but ff15::1"));
+	ck_assert_ptr_nonnull(strstr(why, "10.1.0.5 is an IPv4 address, but the multicast address "
+	    "ff15::1"));
 	(void) snprintf(config.link[0].multicast, sizeof config.link[0].multicast, "239.1.1.1");
 	ck_assert(!why_group(why, &config, &found));
 	config.link[0].multicast[0] = '\0';
@@ -431,7 +434,8 @@ START_TEST(two_nodes_with_one_address)
 	node_add(3, "gamma", 5405, "10.1.0.6");
 	ck_assert_int_eq(find(), 0);
 	ck_assert(why_peer(why, &config, answers, &found, 2));
-	ck_assert_str_eq(why, "'gamma' and 'beta' are two nodes, but have one address; correct one "
+	ck_assert_str_eq(why, "'gamma' and 'beta' are two nodes, but have the same address; "
+	    "correct one "
 	    "of them");
 }
 END_TEST

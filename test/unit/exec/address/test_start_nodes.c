@@ -179,13 +179,13 @@ is_down(uint32_t link, const char *reason)
 
 START_TEST(impossible_changes)
 {
-	refused(0, "cannot get rid of it while it runs");
+	refused(0, "cannot drop it while it runs");
 	node_add(&next, 1, "203.0.113.1", 5405);
 	node_add(&next, 2, "203.0.113.5", 5405);
-	is_down(0, "no interface that is up has our address '203.0.113.5'");
+	is_down(0, "no interface that is up has this node's address '203.0.113.5'");
 	next.node_count = 1;
 	node_add(&next, 2, "fd00::2", 5405);
-	is_down(0, "no interface that is up has our address 'fd00::2'");
+	is_down(0, "no interface that is up has this node's address 'fd00::2'");
 	next.node_count = 1;
 	node_add(&next, 5, "203.0.113.2", 5405);
 	refused(2, "the id of node 2 cannot change");
@@ -240,7 +240,7 @@ START_TEST(grown_cluster_avoids_loopback)
 	own[0] = (struct resolve_answer) { .name = "beta", .count = 2 };
 	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own[0].address[0]));
 	ck_assert(resolve_numeric("203.0.113.7", CONFIG_IP_64, &own[0].address[1]));
-	is_down(0, "no interface that is up has our address 'beta'");
+	is_down(0, "no interface that is up has this node's address 'beta'");
 	own[0].count = 1;
 	ck_assert_int_eq(check(), 0);
 	ck_assert_uint_eq(change(), 1);

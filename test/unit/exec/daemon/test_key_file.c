@@ -75,7 +75,7 @@ START_TEST(access_control_list)
 	ck_assert_int_eq(chmod(path, 0660), 0);
 	ck_assert_int_eq(key_file_read(path, key, why), -EPERM);
 	why_has("other users can write the key file ");
-	why_has("this command mends it: chmod 400 ");
+	why_has("to correct that, run: chmod 400 ");
 	ck_assert_int_eq(chmod(path, 0400), 0);
 	ck_assert_int_eq(key_file_read(path, key, why), (int) CRYPTO_KEY_BYTES_MIN);
 	ck_assert_str_eq(why, "");

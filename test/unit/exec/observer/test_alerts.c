@@ -180,21 +180,22 @@ START_TEST(a_new_link_is_not_down_before_totem_reports_it)
 }
 END_TEST
 
-START_TEST(a_failed_node_has_no_active_links)
+START_TEST(a_departed_node_has_no_active_links)
 {
-	ring_change(_i == 0 ? TOTEM_CAUSE_SILENT : TOTEM_CAUSE_PARTITIONED);
+	static const enum totem_cause causes[] = { TOTEM_CAUSE_SILENT, TOTEM_CAUSE_PARTITIONED,
+		TOTEM_CAUSE_LEFT };
+
+	ring_change(causes[_i]);
 	turns(100);
 	ck_assert_uint_eq(lines_count("6 KNET link: host: 2 link: "), 2);
 	ck_assert_uint_eq(lines_count("4 KNET host: host: 2 has no active links\n"), 1);
-	ck_assert_uint_eq(lines_count("5 TOTEM A processor failed"), 1);
 }
 END_TEST
 
-START_TEST(a_node_that_left_or_was_removed_gives_no_line)
+START_TEST(a_removed_node_gives_no_line)
 {
-	if (_i == 1)
-		o.lists.node[0].node_id = 0;
-	ring_change(_i == 0 ? TOTEM_CAUSE_LEFT : TOTEM_CAUSE_SILENT);
+	o.lists.node[0].node_id = 0;
+	ring_change(TOTEM_CAUSE_SILENT);
 	turns(100);
 	ck_assert_uint_eq(lines_count("KNET"), 0);
 }
@@ -224,8 +225,8 @@ main(void)
 	tcase_add_test(tc, lasting_loss_is_rate_limited);
 	tcase_add_test(tc, a_flapping_link_ends_with_its_real_state);
 	tcase_add_test(tc, a_new_link_is_not_down_before_totem_reports_it);
-	tcase_add_loop_test(tc, a_failed_node_has_no_active_links, 0, 2);
-	tcase_add_loop_test(tc, a_node_that_left_or_was_removed_gives_no_line, 0, 2);
+	tcase_add_loop_test(tc, a_departed_node_has_no_active_links, 0, 3);
+	tcase_add_test(tc, a_removed_node_gives_no_line);
 	tcase_add_test(tc, a_pause_is_not_blamed_on_the_links);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_NORMAL);

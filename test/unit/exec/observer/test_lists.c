@@ -83,12 +83,12 @@ unlisted(uint8_t last, uint32_t node_id)
 
 START_TEST(unlisted_node_is_named)
 {
-	ck_assert_ptr_eq(strstr(unlisted(4, 4), "Node 4 at 127.0.0.4 sends frames but is not in "
+	ck_assert_ptr_eq(strstr(unlisted(4, 4), "Node 4 at 127.0.0.4 sends packets but is not in "
 	    "this node's list, so it is ignored."), log_text);
 	ck_assert_str_eq(unlisted(4, 4), "");
 	ck_assert_str_eq(unlisted(5, 5), "");	/* only one line per second */
 	clock_ns += SEC_NS;
-	ck_assert_ptr_eq(strstr(unlisted(3, 7), "Node 7 at 127.0.0.3 sends frames but is not in "
+	ck_assert_ptr_eq(strstr(unlisted(3, 7), "Node 7 at 127.0.0.3 sends packets but is not in "
 	    "this node's list (which has node 3 at this address), so"), log_text);
 	clock_ns += 58 * SEC_NS;
 	ck_assert_str_eq(unlisted(4, 4), "");
@@ -135,7 +135,8 @@ looks(unsigned int count, const char *now_heard)
 	return log_text;
 }
 
-#define OUTSIDE	"These nodes have been heard for 20 s but are not in a ring with this node: "
+#define OUTSIDE	"This node has received packets from these nodes for 20 s, but they have not " \
+	"joined its membership: "
 
 START_TEST(node_outside_is_named)
 {
@@ -198,8 +199,9 @@ START_TEST(missing_nodes_are_reported_once)
 
 	ck_assert_int_eq(links_peer_set(o.config.links, 3, &second), 0);
 	ring("");
-	ck_assert_ptr_eq(strstr(looks(LOOKS, ""), "No other node of the node list has been "
-	    "heard since the start: 1 at 127.0.0.1, 2 at 127.0.0.2 and 127.0.0.12, 3 at "
+	ck_assert_ptr_eq(strstr(looks(LOOKS, ""), "This node has received nothing from the "
+	    "other nodes of the node list since its start: "
+	    "1 at 127.0.0.1, 2 at 127.0.0.2 and 127.0.0.12, 3 at "
 	    "127.0.0.3. "), log_text);
 	ck_assert_str_eq(looks(1000, ""), "");
 }

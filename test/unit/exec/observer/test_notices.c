@@ -94,12 +94,12 @@ START_TEST(memberships_are_logged)
 #define FORMED	"A new membership (1.2a) was formed. "
 	change("", "1");
 	ck_assert_str_eq(log_text, FORMED "Members joined: 1\n"
-	    "Members[1]: 1\nMembers[1]: 1. The change (token lost) took 0.0 ms.\n");
+	    "Members[1]: 1\nThe membership change took 0.0 ms (cause: token lost).\n");
 	change("1", "123");
 	ck_assert_ptr_eq(strstr(log_text, FORMED "Members joined: 2 3\n"), log_text);
 	change("123", "123");
 	ck_assert_str_eq(log_text, FORMED "Members unchanged.\n"
-	    "Members[3]: 1 2 3\nMembers[3]: 1 2 3. The change (token lost) took 0.0 ms.\n");
+	    "Members[3]: 1 2 3\nThe membership change took 0.0 ms (cause: token lost).\n");
 	change("12", "124");
 	ck_assert_ptr_eq(strstr(log_text, FORMED "Members joined: 4 left: 3\n"), log_text);
 	change("1", "1");
@@ -129,27 +129,30 @@ silent_node_leaves(uint64_t unheard_ns, uint64_t counted_ns)
 START_TEST(a_node_that_is_heard_is_not_called_silent)
 {
 	silent_node_leaves(SEC_NS / 4, SEC_NS / 4);
-	ck_assert_ptr_nonnull(strstr(log_text, "new configuration: node 3 (not answering).\n"));
-	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (not answering, 250.0 ms after"));
-	ck_assert_ptr_nonnull(strstr(log_text, "but their answers were missed: 3. Packets"));
-	ck_assert_ptr_null(strstr(log_text, "silent"));
+	ck_assert_ptr_nonnull(strstr(log_text, "new configuration: node 3 (replies lost).\n"));
+	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (replies lost, detected 250.0 ms"));
+	ck_assert_ptr_nonnull(strstr(log_text, "this node's probes did not: 3. Packets"));
+	ck_assert_ptr_null(strstr(log_text, "unresponsive"));
 }
 END_TEST
 
 START_TEST(a_node_that_is_not_heard_is_called_silent)
 {
 	silent_node_leaves(4 * SEC_NS, _i == 0 ? 4 * SEC_NS : SEC_NS / 4);
-	ck_assert_ptr_nonnull(strstr(log_text, "new configuration: node 3 (silent).\n"));
-	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (silent, "));
-	ck_assert_ptr_null(strstr(log_text, "answer"));
+	ck_assert_ptr_nonnull(strstr(log_text, "new configuration: node 3 (unresponsive).\n"));
+	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (unresponsive, "));
+	ck_assert_ptr_null(strstr(log_text, "replies"));
 }
 END_TEST
 
-/* The second failure comes so soon that its notice is rate-limited. */
 START_TEST(each_failure_is_logged_once)
 {
+	const struct totem_output token_lost = { .notice = TOTEM_NOTICE_TOKEN_LOST };
+
 	for (int i = 0; i < 2; i++) {
 		log_text[0] = '\0';
+		if (_i == 1)
+			notices_say(&o, &token_lost, &(struct observer_source) {});
 		silent_node_leaves(4 * SEC_NS, 4 * SEC_NS);
 		ck_assert_ptr_eq(strstr(log_text, "A processor failed"), log_text);
 		ck_assert_ptr_null(strstr(log_text + 1, "A processor failed"));
@@ -175,8 +178,10 @@ START_TEST(each_exclusion_is_logged_with_its_rule)
 
 	for (int i = 0; i < 2; i++)
 		ck_assert_str_eq(rule_line(TOTEM_TRACE_EXCLUDED, reason), "Rule missing-data "
-		    "excludes node 3: data frames do not reach it. Evidence: for 9.0 s, limit "
-		    "8.0 s, round trip 2.0 ms, 3 % of the probes lost, found by node 2.\n");
+		    "excludes node 3: data packets do not reach it. Evidence: it lasted 9.0 s, "
+		    "the limit is "
+		    "8.0 s, round trip 2.0 ms, 3 % of the probes lost, "
+		    "observed by node 2.\n");
 }
 END_TEST
 
@@ -187,7 +192,7 @@ START_TEST(refusals_are_logged_once_a_minute)
 
 	ck_assert_ptr_nonnull(strstr(rule_line(TOTEM_TRACE_REFUSED, probation), ": 1.0 s remain,"));
 	ck_assert_str_eq(rule_line(TOTEM_TRACE_REFUSED, probation), "");
-	ck_assert_ptr_nonnull(strstr(rule_line(TOTEM_TRACE_REFUSED, outdated), "its version is 7"));
+	ck_assert_ptr_nonnull(strstr(rule_line(TOTEM_TRACE_REFUSED, outdated), "_version is 7"));
 	clock_ns += 60 * SEC_NS;
 	ck_assert_str_ne(rule_line(TOTEM_TRACE_REFUSED, probation), "");
 }
@@ -235,13 +240,12 @@ START_TEST(rings_of_one_node_are_logged_seldom)
 	}
 	clock_ns += SEC_NS;
 	ck_assert(form_alone_again());
-	ck_assert_ptr_nonnull(strstr(log_text, "Members[1]: 2. The change (merge) took 0.0 ms. 298 "
-	    "earlier"));
+	ck_assert_ptr_nonnull(strstr(log_text, " took 0.0 ms (cause: merge).\n298 earlier"));
 	ck_assert(!form_alone_again());
 	/* All other changes are logged. */
 	change("2", "23");
 	ck_assert_ptr_nonnull(strstr(log_text, "Members joined: 3\n"));
-	ck_assert_ptr_nonnull(strstr(log_text, " 1 earlier"));
+	ck_assert_ptr_nonnull(strstr(log_text, "\n1 earlier"));
 	for (int i = 0; i < 9; i++) {
 		change("23", "23");
 		ck_assert_ptr_nonnull(strstr(log_text, "Members unchanged.\n"));
@@ -252,7 +256,7 @@ START_TEST(rings_of_one_node_are_logged_seldom)
 	for (int i = 0; i < 9; i++) {
 		clock_ns += 61 * SEC_NS;
 		ck_assert(form_alone_again());
-		ck_assert_ptr_null(strstr(log_text, "more"));
+		ck_assert_ptr_null(strstr(log_text, "not logged"));
 	}
 }
 END_TEST
@@ -367,7 +371,7 @@ claimed(uint8_t last, enum totem_notice notice, uint32_t node)
 	return log_text;
 }
 
-#define MEND	" Give each node an id of its own, and restart the daemon with the wrong one.\n"
+#define MEND	" Give each node a unique nodeid, and restart the daemon whose id was wrong.\n"
 
 /* Each kind of notice is logged once a minute, whatever the number of senders, and with the known
  * addresses. */
@@ -376,7 +380,7 @@ START_TEST(duplicate_ids_are_logged_once_a_minute)
 	ck_assert_str_eq(claimed(5, TOTEM_NOTICE_DUPLICATE_ID, 2), "Two nodes use node id 2: this "
 	    "one at 10.0.0.2 and another one at 10.0.0.5. They ignore each other." MEND);
 	ck_assert_ptr_eq(strstr(claimed(3, TOTEM_NOTICE_DUPLICATE_SEEN, 3),
-	    "Two nodes use node id 2: this one and another one, which node 3 at 10.0.0.3 hears"),
+	    "Two nodes use node id 2: this one and another one, whose packets node 3 at"),
 	    log_text);
 	ck_assert_ptr_eq(strstr(claimed(3, TOTEM_NOTICE_REFUSED_DUPLICATE, 3),
 	    "10.0.0.3 (node 3) ignores this node, because it knows another one with the same node "
@@ -399,7 +403,7 @@ START_TEST(duplicate_ids_are_logged_once_a_minute)
 	clock_ns += 2 * SEC_NS;
 	ck_assert_ptr_nonnull(strstr(claimed(5, TOTEM_NOTICE_REFUSED_DUPLICATE, 2),
 	    "this one at 10.0.0.2 and another one at 10.0.0.5. They ignore each other."));
-	ck_assert_ptr_nonnull(strstr(log_text, "(60 more"));
+	ck_assert_ptr_nonnull(strstr(log_text, "(60 similar"));
 	ck_assert_str_ne(claimed(4, TOTEM_NOTICE_DUPLICATE_SEEN, 4), "");
 }
 END_TEST
@@ -414,7 +418,7 @@ START_TEST(duplicate_ids_of_others_are_logged)
 	ck_assert_str_ne(claimed(6, TOTEM_NOTICE_DUPLICATE_ID, 4), "");
 	clock_ns += 60 * SEC_NS;
 	ck_assert_ptr_nonnull(strstr(claimed(6, TOTEM_NOTICE_DUPLICATE_ID, 3), "10.0.0.6 is ig"));
-	ck_assert_ptr_nonnull(strstr(log_text, "(1 more"));
+	ck_assert_ptr_nonnull(strstr(log_text, "(1 similar"));
 }
 END_TEST
 
@@ -454,11 +458,11 @@ START_TEST(every_change_of_a_path_is_logged)
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_SOUND, 0),
 	    "Link 1 " WAY " no longer loses packets" ADDRESSES "\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 1),
-	    "Link 1 " WAY " is down" ADDRESSES " Link 0 still works.\n");
+	    "Link 1 " WAY " has failed" ADDRESSES " Link 0 still works.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_UP, 0),
-	    "Link 1 " WAY " is up again" ADDRESSES "\n");
+	    "Link 1 " WAY " works again" ADDRESSES "\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 0x85),
-	    "Link 1 " WAY " is down" ADDRESSES " Links 0, 2, 7 still work.\n");
+	    "Link 1 " WAY " has failed" ADDRESSES " Links 0, 2, 7 still work.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_MTU, 1400),
 	    "Link 1 " WAY " carries packets of up to 1400 bytes" ADDRESSES "\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_BLOCKED, 1012), "Link 1 " WAY
@@ -487,7 +491,7 @@ START_TEST(loss_after_an_outage_needs_a_second_measurement)
 
 	*heard = (struct heard) { .node_id = 3, .outage_ns = clock_ns };
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 1),
-	    "Link 1 " WAY " is down" ADDRESSES " Link 0 works again.\n");
+	    "Link 1 " WAY " has failed" ADDRESSES " Link 0 works again.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_LOSSY, 200), "");
 	measured_permille = second[_i].permille;
 	clock_ns += second[_i].after_s * SEC_NS;
@@ -519,8 +523,9 @@ verdict_lines(enum totem_verdict verdict, unsigned int seconds)
 	return log_text;
 }
 
-static const char begins[] = "Node 3 holds up the ring: its answers are lost or late. Look "
-    "at its load and at the network.\n", ends[] = "Node 3 no longer holds up the ring.\n";
+static const char begins[] = "Node 3 is degraded and delays the messages of the cluster: "
+    "its replies are lost or late. Check its load and the network.\n";
+static const char ends[] = "Node 3 is no longer degraded.\n";
 
 START_TEST(a_change_of_the_ring_cures_no_member)
 {
@@ -572,7 +577,7 @@ main(void)
 	tcase_add_test(tc, every_change_of_a_path_is_logged);
 	tcase_add_test(tc, a_fault_that_comes_and_goes_is_logged_seldom);
 	tcase_add_test(tc, a_change_of_the_ring_cures_no_member);
-	tcase_add_test(tc, each_failure_is_logged_once);
+	tcase_add_loop_test(tc, each_failure_is_logged_once, 0, 2);
 	tcase_add_loop_test(tc, loss_after_an_outage_needs_a_second_measurement, 0, 4);
 	tcase_add_test(tc, own_address_is_logged_once);
 	tcase_add_test(tc, old_release_is_named_once_a_minute);

@@ -65,12 +65,12 @@ check "a damaged witness is erased" run erase "$file" "$id"
 life_check "$file"
 check "its file is gone" test ! -e "$file"
 
-no_place 'is no witness' "$kept"
-no_place 'is no witness' "$kept" "$id"
-refuses 'is no witness' erase "$kept" "$id"
+no_place 'is not a witness' "$kept"
+no_place 'is not a witness' "$kept" "$id"
+refuses 'is not a witness' erase "$kept" "$id"
 truncate -s 0 "$kept" && truncate -s 9M "$kept"
-no_place 'is no witness' "$kept"
-refuses 'is no witness' show "$kept"
+no_place 'is not a witness' "$kept"
+refuses 'is not a witness' show "$kept"
 mkfifo "$dir/fifo"
 ln -s kept "$dir/link"
 ln -s witness "$dir/dangling"
@@ -81,17 +81,17 @@ no_place 'symbolic link' "$dir/dangling"
 no_place 'No such file' "$dir/missing/witness"
 refuses 'no absolute path' probe witness
 refuses 'needs quorum' probe /etc/pve/witness
-refuses 'no device of this node' probe /dev/no-such-disk
+refuses 'not a device on this node' probe /dev/no-such-disk
 for name in 'a b' 'a{' 'a}' 'a#'; do
 	no_place 'has a blank' "$dir/$name"
 done
 no_place 'more than 255' "$dir/$(printf %0250d 0)"
-no_place 'no id' "$file" 12
+no_place 'not a witness id' "$file" 12
 for nodes in 1 1,2,3 "$(seq -s, 18)"; do
 	refuses 'even number' create "$file" "$nodes"
 done
 for nodes in '' '1,' 0,1 1,x 1,-2 1,4294967296; do
-	refuses 'no number' create "$file" "$nodes"
+	refuses 'not a number' create "$file" "$nodes"
 done
 refuses twice create "$file" 1,2,1,3
 refuses 'only for the daemon' serve <<< nonsense
