@@ -52,7 +52,7 @@ class Cluster:
     def members_note(self, run: Run) -> None:
         if not self.own.has_list:
             members = [(node.id, [*node.addresses.values()]) for node in self.own.nodes]
-            run.file_write("note the members", dict.fromkeys(self.files, MEMBERS_FILE),
+            run.file_write("save the list of members", dict.fromkeys(self.files, MEMBERS_FILE),
                            json.dumps(members).encode().hex())
 
     def read(self, host: Host, text: str) -> Settings:
@@ -246,8 +246,8 @@ def machines_check(file: Settings) -> None:
         own = {re.sub(r"^(127\..*|::1)$", "localhost", name) for name in node.addresses.values()}
         if own & seen:
             raise Refusal(Check.SHARED_MACHINE,
-                          "Two nodes share a machine, so it is unclear which service is meant; "
-                          f"see {file.place(f'nodeid of node {node.id}')}.")
+                          "Two nodes of the node list are on one machine, which corosync-setup "
+                          f"does not support; see {file.place(f'nodeid of node {node.id}')}.")
         seen |= own
 
 
@@ -265,7 +265,7 @@ def survey(hosts: Mapping[int, Host], options: Options) -> dict[int, Findings]:
         if NEEDED_ANSWERS - found[number].answers.keys() and not options.accepts(Check.UNANSWERED):
             raise Refusal(Check.UNANSWERED,
                           f"corosync or Pacemaker on {host.name} has not answered in time, so the "
-                          f"dangers are not known. {offer(Check.UNANSWERED)} accepts that.")
+                          f"safety checks are incomplete. {offer(Check.UNANSWERED)} accepts that.")
         for program in (found[number].fencing() or Fencing()).failed[:1]:
             say(f"Warning: {program} has failed on {host.name}, so Pacemaker and sbd were not "
                 "fully checked there.")
@@ -302,10 +302,10 @@ def node_names(nodes: list[Node]) -> str:
 
 
 def pair_note(file: Settings) -> None:
-    say("Note: With two_node, one node goes on alone. That needs fencing."
+    say("Note: With two_node, one node keeps quorum when the other fails. That needs fencing."
         if file.is_on("quorum.two_node") else "Note: Two nodes have quorum only while both run. A "
-        "witness or a quorum device lets one go on alone. So does two_node, which needs a power "
-        "switch or sbd with a disk: corosync-setup set quorum.two_node=1")
+        "witness or a quorum device lets one keep quorum alone. So does two_node, which needs a "
+        "fence device or sbd with a disk: corosync-setup set quorum.two_node=1")
 
 
 def equal_check(files: list[Settings],
@@ -317,8 +317,8 @@ def equal_check(files: list[Settings],
             remedy = ("Repeat the command that was interrupted, or run "
                       f"'corosync-setup sync{choice}'.")
             if file.text == files[0].text:
-                remedy = ("Their text is the same, but the installed versions have different "
-                          "defaults. Write that key on all nodes; see NEWS.md.")
+                remedy = ("The text of the files is the same, but the installed versions have "
+                          "different defaults. Write that key on all nodes; see NEWS.md.")
             raise Refusal(Check.DIFFERENT_FILES,
                           f"The files of {files[0].host.name} and {file.host.name} differ in "
                           f"{key}; see {file.place(key)}. {remedy}")

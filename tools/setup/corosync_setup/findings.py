@@ -48,7 +48,7 @@ def _link_fault(link: dict[str, Any]) -> str | None:
     if not link["connected"]:
         return None if link.get("tx_connected") else "down"
     loss = link.get("loss_permille", 0)
-    return f"loses {loss / 10:.0f} %" if loss >= LOSS_PERMILLE else None
+    return f"loses {loss / 10:.0f} % of its packets" if loss >= LOSS_PERMILLE else None
 
 
 class Findings:
@@ -124,7 +124,8 @@ class Findings:
                 faults += [(number, int(link["link"]), fault) for link in node["links"]
                            if not node["local"] and (fault := _link_fault(link))]
                 faults += [(number, None, fault) for key, fault in
-                           (("sick", "holds up the ring"), ("ignored", "ignored")) if node.get(key)]
+                           (("sick", "degraded"), ("ignored", "ignored by command"))
+                           if node.get(key)]
         return faults
 
     def unreached(self) -> frozenset[int]:
@@ -187,5 +188,6 @@ def best(views: list[View]) -> View:
 
 
 def library_problems(host: str, lines: str) -> list[str]:
-    return [f"{host} runs {line} with the libraries of the other corosync. Restart it."
+    return [f"{host} runs {line} with the libraries of the corosync that was installed before, "
+            "which cannot connect to this daemon. Restart it."
             for line in lines.splitlines()]

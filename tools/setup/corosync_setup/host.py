@@ -107,7 +107,8 @@ class Host:
         except (KeyError, TypeError):
             raise self._damaged() from None
         if self.ssh and facts.get("lacks_package"):
-            raise Unreachable(f"corosync-setup cannot run on {self.name}: It is not installed.")
+            raise Unreachable(f"The cluster executive is not installed on {self.name}, which may "
+                              "have Corosync 3 instead. Install its package corosync there.")
         if not self.ssh:
             probe.lookups_start(probe.host_names(str(self.text), with_node_names=True))
 
@@ -138,7 +139,8 @@ class Host:
         with suppress(subprocess.TimeoutExpired):
             self.process.wait(2)
         self.errors.seek(0)
-        reason = self.errors.read().decode(errors="replace").strip() or "The connection has ended."
+        reason = self.errors.read().decode(errors="replace").strip() or ("The ssh connection was "
+                                                                         "closed.")
         if denial := denial_find(reason):
             return Denied(self.name, denial)
         remedy = ". Install that program." * reason.endswith("not found")
@@ -147,8 +149,8 @@ class Host:
         return Unreachable(f"corosync-setup cannot run on {self.name}: {reason}{remedy}")
 
     def _damaged(self) -> Failure:
-        return Failure(f"{self.name} has sent an answer that cannot be read. A program of the "
-                       "login may print text.")
+        return Failure(f"{self.name} has sent an answer that cannot be read. Check whether the "
+                       "account's login scripts print text.")
 
     def send(self, request: str, *arguments: object) -> None:
         self.number += 1

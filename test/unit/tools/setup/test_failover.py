@@ -104,9 +104,9 @@ class Parts(unittest.TestCase):
 
     def test_without_pacemaker(self) -> None:
         self.total(Cluster(), 45200, "Pacemaker does not run")
-        self.total(Cluster(usual_silence=3000), 3200, "with patience 45.0 s, which is off now")
-        self.total(Cluster(usual_silence=3000, until=1798000000), 3200, "45.2 s  while patience")
-        self.total(Cluster(usual_silence=3000, silence_timeout=45000), 3200, "45.2 s  until the")
+        self.total(Cluster(usual_silence=3000), 3200, "can extend it to 45.0 s")
+        self.total(Cluster(usual_silence=3000, until=1798000000), 3200, "45.2 s  while the")
+        self.total(Cluster(usual_silence=3000, silence_timeout=45000), 3200, "45.2 s  a shorter")
 
     def test_a_device_counts_where_quorum_needs_it(self) -> None:
         self.total(Cluster(count=2, keys=DEVICE, usual_silence=3000), 12300, "9.1 s")
@@ -128,7 +128,7 @@ class Parts(unittest.TestCase):
         self.assertRegex(pair.screen, "^WARNING")
         self.assertNotIn("cost 1.2 s", pair.screen)
         self.total(Cluster(count=2, keys={"quorum.auto_tie_breaker": "1"}), 45200,
-                   "A dead host other than n1 costs")
+                   "A failover from a failed host other than n1 takes")
         with mock.patch.object(settings.Settings, "has_witness", True):
             pair.answers[1]["witness"] = pair.answers[2]["witness"] = ""
             self.total(pair, None, "stops the cluster")
@@ -168,7 +168,7 @@ class Evidence(unittest.TestCase):
             return Cluster([(observer, "survived", node, 900, 0, "unknown")
                             for observer, node in pairs], count=count).rows()
 
-        rest = "survived", "no pause was noticed"
+        rest = "survived", "the node did not pause"
         self.assertEqual(outage(3, (1, 3), (2, 3), (3, 0)), [(900, "n3", *rest)])
         self.assertEqual(outage(2, (1, 2), (2, 1)), [(900, "n1", "n2", *rest)])
         self.assertEqual(outage(3, (1, 0), (2, 0), (3, 0)), [(900, "n1", "n2", "n3", *rest)])
@@ -180,7 +180,7 @@ class Evidence(unittest.TestCase):
 
     def test_nodes_without_evidence_are_named(self) -> None:
         for change, text in (({"silences": ""}, "n3, which has an older version"),
-                             (None, "No evidence from n3, which has not answered")):
+                             (None, "No outage records from n3, which has not answered")):
             cluster = Cluster(paused(3, 700))
             cluster.answers[3] = {**cluster.answers[3], **change} if change else {}
             self.assertEqual(cluster.rows(), [(700, "n3", "survived", "unknown")])
@@ -194,11 +194,12 @@ class Suggestion(unittest.TestCase):
         self.assertIn(text, " ".join(cluster.screen.split()))
 
     def test_it_needs_a_week_of_each_node(self) -> None:
-        self.suggests(Cluster(paused(2, 1420), WEEK_S - 1), None, "in 6 days of watching")
-        self.suggests(Cluster(paused(2, 1420)), 2900, "would cost a fence")
+        self.suggests(Cluster(paused(2, 1420), WEEK_S - 1), None, "in 6 days of observation")
+        self.suggests(Cluster(paused(2, 1420)), 2900, "would be fenced")
 
     def test_floors(self) -> None:
-        self.suggests(Cluster(), 1000, "No member was silent in 7 days")
+        self.suggests(Cluster(), 1000, "For 45.0 s after the change, a failover can still take")
+        self.suggests(Cluster(), 1000, "No member was unresponsive in 7 days")
         self.suggests(Cluster(heartbeat_interval=900), 3600, "heartbeat_interval")
         self.suggests(Cluster(keys={**DEVICE, "quorum.device.timeout": "30000"}), 6300, "device")
 
@@ -213,9 +214,9 @@ class Suggestion(unittest.TestCase):
 
     def test_silences_that_were_announced_or_not_survived(self) -> None:
         for kind, ms, value, text in (
-                ("announced", 40000, 1400, "40.0 s needs patience"),
+                ("announced", 40000, 1400, "40.0 s needs 'corosync-cfgtool --patience'"),
                 ("returned", 9000, 18000, "excluded, came back"),
-                ("returned", 600000, 1400, "n2 was excluded for a silence of 600.0 s"),
+                ("returned", 600000, 1400, "n2 was excluded for an outage of 600.0 s"),
                 ("excluded", 3200, 1400, "If it had only paused")):
             self.suggests(Cluster([*paused(1, 700), *paused(2, ms, 10 ** 6, kind)]), value, text)
 
@@ -226,7 +227,7 @@ class Suggestion(unittest.TestCase):
 
     def test_the_key_may_shorten_the_long_silence(self) -> None:
         self.suggests(Cluster(paused(2, 42000, kind="announced"), consensus=5000), 1000,
-                      "cover only 35.0 s")
+                      "be only 35.0 s")
 
     def test_any_answer_gives_a_report(self) -> None:
         rng = random.Random(1)

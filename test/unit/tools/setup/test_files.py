@@ -30,7 +30,7 @@ from corosync_setup.settings import Node, Settings  # noqa: E402
 
 SAMPLES = ("conf/corosync.conf.example*", "debian/corosync.conf",
            "test/unit/exec/config/[cs]*/*.conf")
-REFUSED = re.compile(r"(no node list, and|which service is meant; see) line \d+ of corosync.conf")
+REFUSED = re.compile(r"(no node list, and|does not support; see) line \d+ of corosync.conf")
 ENCODINGS = "utf-8", "utf-8", "utf-8-sig", "latin-1"
 # The edits change or delete these lines.  They also extend a section that ends behind a key, and
 # leave the comment behind the brace of a deleted node.

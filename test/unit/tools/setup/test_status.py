@@ -384,7 +384,7 @@ class Advice(unittest.TestCase):
         printed = json.dumps({**TESTED, "addresses": {"start": None}}) + "\n" + loaded[1]
         with patch.object(survey.loaded, "read", lambda *_: ("totem {\n}\n", printed)):
             said = pair.with_both(tested(changes={"quorum.expected_votes": "reload"}))
-        self.assertRegex(said, "Loading the files would lead to this: .*two partitions")
+        self.assertRegex(said, "corosync.conf would lead to this: .*two partitions")
         self.assertNotIn("corosync-setup sync", said)
 
     def test_pacemaker_needs_a_quorum_provider(self) -> None:

@@ -56,7 +56,7 @@ class Visit(Host):
             errors = [text for text in self.log().splitlines() if not CHATTER.match(text)]
             if denial := denial_find("\n".join(errors)):
                 errors = [denial.line]
-            found.error = errors[-1] if errors else "The connection has ended."
+            found.error = errors[-1] if errors else "The ssh connection was closed."
 
 
 class Reader(Agent):

@@ -57,8 +57,8 @@ def _why_no_nodes(local: Findings) -> str:
         return " ".join(problems)
     is_parsed = local.file or local.failed("parsed")
     if is_parsed and "votes" in local.answers:
-        return "Neither corosync.conf nor a daemon has named the nodes. Run: corosync -t"
-    return f"This machine has not named the nodes before the timeout. {MORE_TIME}"
+        return "Neither corosync.conf nor the running daemon lists the nodes. Run: corosync -t"
+    return f"The node list of this machine could not be read in time. {MORE_TIME}"
 
 
 def _report(options: Options) -> Report:
@@ -210,7 +210,8 @@ def commands_add(commands: Commands) -> None:
 
     parser = commands.add("status", status, "show the state of the whole cluster", None)
     parser.add_argument("--failover", action="store_true",
-                        help="show what a failover costs, and which silence_timeout would be safe")
-    parser.add_argument("--json", action="store_true", help="print it for programs")
+                        help="show how long a failover takes, and which silence_timeout would be "
+                             "safe")
+    parser.add_argument("--json", action="store_true", help="print the result as JSON")
     parser.add_argument("--wait", type=seconds, default=5, metavar="SECONDS",
-                        help="end within this time instead of 5 s")
+                        help="wait for the nodes this long instead of 5 s")

@@ -87,19 +87,21 @@ class Failover:
         if rules.device:
             yield Part("Quorum device", min(max(self.answer_ms - excluded_ms, 0),
                                             rules.sync_timeout_ms),
-                       f"it answers up to {seconds(self.answer_ms)} after the death{note}",
+                       f"it answers up to {seconds(self.answer_ms)} after the failure{note}",
                        is_needed)
         if rules.has_witness:
             claim_ms = max((self.found[n].witness().claim_ms or 0 for n in self.members), default=0)
             ms = max(rules.witness_ms, WITNESS_YIELD_MS + 2 * claim_ms)
-            cause = ("witness_timeout; sound storage needs under 1 s" if ms == rules.witness_ms else
-                     f"the wait for the other half, and claims of {seconds(claim_ms)}")
+            cause = ("witness_timeout; healthy storage needs under 1 "
+                     "s" if ms == rules.witness_ms else
+                     f"the wait for the other half, and two witness claims of {seconds(claim_ms)}")
             yield Part("Witness", ms, cause + note, is_needed)
 
     def _fence_parts(self, delays: Delays) -> Iterator[Part]:
         picture = self.picture
         if delays.devices:
-            yield Part("Fence delay", delays.device_ms, delays.device_keys or "no device has one")
+            yield Part("Fence delay", delays.device_ms, delays.device_keys or "no fence device has "
+                       "a delay")
         if delays.priority_ms:
             yield Part("Priority delay", delays.priority_ms,
                        "priority-fencing-delay; only if the others are no majority",
@@ -126,7 +128,7 @@ class Failover:
 
     def _parts(self, silence_ms: int) -> list[Part]:
         assert self.times
-        return [Part("Tolerated silence", silence_ms, ""),
+        return [Part("Failure timeout", silence_ms, ""),
                 Part("Probes", self.times.probes, "until the node is excluded"),
                 *self._quorum_parts(silence_ms + self.times.probes), *self._pacemaker()[1]]
 
@@ -142,9 +144,9 @@ class Failover:
         assert self.times
         rules = self.picture.rules
         late_ms = min(self.answer_ms - rules.sync_timeout_ms, self.times.token_and_consensus)
-        return max((LEAST_MS, "the least that is ever suggested"),
+        return max((LEAST_MS, "the minimum suggestion"),
                    (MARGIN * 2 * self.times.heartbeat, "four times heartbeat_interval"),
-                   (late_ms * bool(rules.device), "what the times of the quorum device need"))
+                   (late_ms * bool(rules.device), "the minimum for the quorum device's timeouts"))
 
     def _value_ms(self, longest_ms: int) -> int:
         return -(-max(MARGIN * longest_ms, self._floor()[0]) // STEP_MS) * STEP_MS
@@ -163,7 +165,7 @@ class Failover:
             return f"With the HA of Proxmox, the limit is {judge.PROXMOX_MS_MAX} ms."
         if silence_ms > self.times.token_and_consensus:
             return (f"That exceeds token plus consensus ({self.times.token_and_consensus} ms), "
-                    "from which crmsh computes the times of fencing.")
+                    "from which crmsh computes the fencing timeouts.")
         anyway = dangers(-self.picture.rules.witness_ms)
         return next((text for kind, text in dangers(silence_ms).items() if kind not in anyway),
                     None)
@@ -171,25 +173,29 @@ class Failover:
     def _lacks(self) -> str | None:
         """Returns a sentence if the evidence is not enough."""
         if absent := [name for number, name in self.names.items() if number not in self.evidence]:
-            return f"The evidence of {some(absent)} is missing."
+            return f"The outage records of {some(absent)} are missing."
         if not self.times:
-            return "No member has told its times."
+            return "No member has reported its timeouts."
         least_s = min(each.watched_s for each in self.evidence.values())
-        return "It needs a week of watching on every node." if least_s < WEEK_S else None
+        return "Every node must first record outages for a week." if least_s < WEEK_S else None
 
     def _remarks(self, value_ms: int) -> Iterator[str]:
         assert self.times
+        if value_ms < self.times.silence:
+            yield (f"For {seconds(self.times.silence)} after the change, a failover can still take "
+                   "the old time.")
         long_ms = max(value_ms, min(self.times.long, self.times.token_and_consensus, (
             judge.PROXMOX_MS_MAX if self.picture.is_proxmox else SILENCE_MS_MAX)))
         if any(each.kind == "announced" and each.length_ms > long_ms for each in self.silences):
-            yield (f"Patience would then cover only {seconds(long_ms)}, which is less than an "
-                   "announced silence has lasted.")
+            yield (f"The extended timeout would then be only {seconds(long_ms)}, which is shorter "
+                   "than a past announced pause.")
         for kind, text in (
-                ("returned", "{node} was excluded for a silence of {length}, and came back. No "
-                 "permitted time covers that with the margin."),
+                ("returned", "{node} was excluded for an outage of {length}, and came back. No "
+                 "permitted timeout is twice as long."),
                 ("excluded", "{node} was excluded after {length}, and that daemon did not come "
                  "back. If it had only paused, the suggestion is too short."),
-                ("announced", "The announced silence of {length} needs patience each time.")):
+                ("announced", "Each pause like the announced one of {length} needs "
+                 "'corosync-cfgtool --patience' beforehand.")):
             longest = next((each for each in self.silences if each.kind == kind), None)
             if longest and (kind == "excluded" or MARGIN * longest.length_ms > value_ms):
                 yield text.format(node=some(self._names(longest)),
@@ -205,8 +211,8 @@ class Failover:
         value_ms, (floor_ms, floor) = self._value_ms(longest_ms), self._floor()
         if why := self._obstacle(value_ms):
             why = proxmox.without_advice(why) if self.picture.is_proxmox else why
-            return {"silence_ms": None, "reason": f"The evidence asks for {value_ms} ms. {why}"}
-        margin = f"twice the longest silence that was not announced ({longest_ms} ms)"
+            return {"silence_ms": None, "reason": f"The recorded outages need {value_ms} ms. {why}"}
+        margin = f"twice the longest unannounced outage ({longest_ms} ms)"
         return {"silence_ms": value_ms, "longest_ms": longest_ms, "margin": MARGIN,
                 "reason": f"That is {margin}." if MARGIN * longest_ms >= floor_ms else
                 f"That is {floor}, and more than {margin}.",
@@ -222,7 +228,7 @@ class Failover:
     def _absence(self, number: int) -> str:
         state = self.states[number]
         if state not in ("member", "apart"):
-            return "is down" if state == "stopped" else f"is {state}"
+            return {"stopped": "is down", "hung": "does not respond"}.get(state, f"is {state}")
         return "has an older version" if self.found[number].text("times") and (
             "silences" in self.found[number].answers) else "has not answered"
 

@@ -11,8 +11,8 @@ from .verdict import Report
 
 ROWS_MAX = {"survived": 5, "returned": 3, "excluded": 2, "announced": 3}
 OUTCOMES = {"returned": "excluded, came back"}
-PACEMAKER = {"fences": "and the times of the fence agent and of the resources' start",
-             "no fencing": "and the time of the resources' start; Pacemaker does not fence",
+PACEMAKER = {"fences": "plus the time to fence the node and to start the resources",
+             "no fencing": "plus the time to start the resources; Pacemaker does not fence",
              "absent": "Pacemaker does not run",
              "unknown": "without Pacemaker, which has not answered"}
 
@@ -35,26 +35,27 @@ def _columns(rows: Sequence[Sequence[str]], right: int) -> list[str]:
 
 
 def _patience(report: Report) -> str:
-    if not report["long_silence_ms"]:
-        return ""
-    until = report["patience_until"]
-    return f"with patience {seconds(report['long_silence_ms'])}, which " + (
-        f"lasts until {_date(until)}" if until else "is off now")
+    long_ms, until = report["long_silence_ms"], report["patience_until"]
+    if until and long_ms:
+        return f"extended to {seconds(long_ms)} until {_date(until)}"
+    can_extend = long_ms and long_ms > report["silence_ms"]
+    return f"corosync-cfgtool --patience can extend it to {seconds(long_ms)}" if can_extend else ""
 
 
 def _parts(report: Report) -> list[str]:
     if not report["parts"]:
-        return ["The times of a failover are unknown, because no member has told them."]
+        return ["The failover time is unknown, because no member has reported its timeouts."]
     if report["total_ms"] is None:
-        return ["A dead host stops the cluster, because no quorum remains."]
+        return ["The failure of a host stops the cluster, because no quorum remains."]
     rows = [(part["name"], seconds(part["ms"]) if part["counts"] else f"({seconds(part['ms'])})",
              part["note"] or _patience(report)) for part in report["parts"]]
     rows.append(("Total", seconds(report["total_ms"]), PACEMAKER[report["pacemaker"]]))
     if (report["patience_until"] or report["has_long_leases"]) and report["patient_total_ms"]:
-        rows.append(("Total now", seconds(report["patient_total_ms"]), "while patience lasts"
-                     if report["patience_until"] else "until the long leases have ended"))
+        why = ("while the extended timeout applies" if report["patience_until"] else
+               "a shorter timeout takes effect only after the old one has passed once")
+        rows.append(("Total now", seconds(report["patient_total_ms"]), why))
     but = f" other than {some(report['vital'])}" * bool(report["vital"])
-    return [f"A dead host{but} costs at most:", *_columns(rows, 1)]
+    return [f"A failover from a failed host{but} takes at most:", *_columns(rows, 1)]
 
 
 def _evidence(report: Report) -> Iterator[str]:
@@ -62,13 +63,15 @@ def _evidence(report: Report) -> Iterator[str]:
         rows = [(f"{each['length_ms']} ms", some(each["nodes"]), _date(each["time"]),
                  OUTCOMES.get(kind, kind), each["cause"]) for kind, most in ROWS_MAX.items()
                 for each in [s for s in report["silences"] if s["outcome"] == kind][:most]]
-        watched = f"in {_span(report['watched_s'])} of watching"
-        yield f"The longest silences {watched}:" if rows else f"No member was silent {watched}."
+        watched = f"in {_span(report['watched_s'])} of observation"
+        yield (f"The longest outages {watched}:" if rows else
+               f"No member was unresponsive {watched}.")
         if rows:
             yield from _columns([("Length", "Node", "Began", "Outcome", "Cause"), *rows], 0)
     absent = report["without_evidence"]
     for why in dict.fromkeys(absent.values()):
-        yield f"No evidence from {some([n for n in absent if absent[n] == why])}, which {why}."
+        yield (f"No outage records from {some([n for n in absent if absent[n] == why])}, which "
+               f"{why}.")
 
 
 def _suggestion(suggestion: Report) -> list[str]:
@@ -78,8 +81,9 @@ def _suggestion(suggestion: Report) -> list[str]:
     total_ms = suggestion["total_ms"]
     return [f"Suggestion: silence_timeout: {value}", *(f"  {line}" for line in (
         suggestion["reason"],
-        *([f"A dead host would cost {seconds(total_ms)}."] if total_ms else []),
-        f"A longer pause than {value} ms would cost a fence, unless patience lasts.",
+        *([f"A failover would then take {seconds(total_ms)}."] if total_ms else []),
+        f"A node that pauses for more than {value} ms would be fenced, unless the extended timeout "
+        "applies.",
         *suggestion["remarks"],
         *([f"To set it, run: {suggestion['command']}"] if suggestion["command"] else [])))]
 

@@ -95,7 +95,7 @@ class Silence:
             return "a pause of unknown cause" if pause.cause == "unknown" else pause.cause
         if self.kind == "excluded" or not all(number in answered for number in self.nodes()):
             return "unknown"
-        return "no pause was noticed; perhaps the network"
+        return "the node did not pause; perhaps the network"
 
     def takes(self, sighting: Sighting) -> bool:
         """A daemon has only one entry of a kind for an event."""

@@ -13,8 +13,8 @@ from ..settings import Settings
 def _of_lost_members(picture: Picture, host: str, lost: list[str], line: Callable[..., str]) -> str:
     has_fencing = picture.fences and any(each.manages for each in picture.machines.values())
     fence = ", and Pacemaker would fence it" if has_fencing else ""
-    return (f"The file of {host} lacks the member {', '.join(lost)}, so a reload would end "
-            f"corosync there{fence}. Restore the previous file on {host}, and run "
+    return (f"corosync.conf on {host} lacks the member {', '.join(lost)}, so a reload would stop "
+            f"corosync on that member{fence}. Restore the previous file on {host}, and run "
             f"'{line('sync', '--from', host)}'. If 'corosync-setup remove' was interrupted, repeat "
             "that instead.")
 
@@ -27,4 +27,4 @@ def dangers(picture: Picture, source: int, file: Settings, members: dict[int, st
     if lost and file.has_list:
         return [_of_lost_members(picture, machine.name, lost, line)]
     new = weigh(picture, [picture.loaded(machine.rules, machine.key)])[0]
-    return [f"Loading the files would lead to this: {each.text}" for each in new]
+    return [f"A reload of corosync.conf would lead to this: {each.text}" for each in new]

@@ -186,8 +186,7 @@ class Verdict:
         is_compared = "key" in found.answers and bool(found.file or found.failed("keys"))
         self._state_check(number, state)
         if running and installed and running != installed:
-            self.problems.append(f"{name} has {installed} installed, but still runs {running}. "
-                                 "Restart corosync there.")
+            self.problems.append(f"{name} has {installed} installed, but still runs {running}.")
         self.problems += library_problems(name, found.text("libraries"))
         return {"id": number, "name": name, "state": state, "reached": bool(found.answers),
                 "compared": is_compared, "standby": self.picture.machines[number].is_standby,
