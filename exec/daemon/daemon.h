@@ -34,6 +34,7 @@ struct daemon {
 	bool stopping;
 	enum cs_patience patience;
 	uint64_t leave_ns;		/* engines can delay the leave until then; 0: it stays */
+	bool is_killed;			/* by a member, before the leave had begun */
 	char shutdown_by[320];		/* whose command it was; "": there was none */
 	bool port_told;			/* who waits knows that another program has the port */
 	qb_loop_t *loop;

@@ -17,8 +17,8 @@
 #include "exec/ring/shell.h"
 #include "exec/services/engines.h"
 
-#define LEAVE_NS	SEC_NS		/* for engines that ask for time */
-#define LEAVE_AGAIN_NS	(5 * MS_NS)
+#define LEAVE_NS	SEC_NS		/* in each step, for engines that ask for time */
+#define LEAVE_AGAIN_NS	MS_NS
 
 void
 daemon_stop(struct daemon *d, enum process_exit status)
@@ -68,22 +68,25 @@ daemon_on_engine_log(void *host, const char *subsystem, int priority, const char
 
 /* True: an engine asks for time, and `again` will be called. */
 static bool
-leave_waits(struct daemon *d, bool local, qb_loop_timer_dispatch_fn again)
+leave_waits(struct daemon *d, enum leave_step step, qb_loop_timer_dispatch_fn again)
 {
 	qb_loop_timer_handle timer;
 
-	return d->shell != nullptr && !d->stopping && d->engines != nullptr
-	    && clock_now_ns() < d->leave_ns && !engines_let_leave(d->engines, local)
-	    && qb_loop_timer_add(d->loop, QB_LOOP_HIGH, LEAVE_AGAIN_NS, d, again, &timer) == 0;
+	if (d->shell != nullptr && !d->stopping && d->engines != nullptr
+	    && clock_now_ns() < d->leave_ns && !engines_let_leave(d->engines, step)
+	    && qb_loop_timer_add(d->loop, QB_LOOP_HIGH, LEAVE_AGAIN_NS, d, again, &timer) == 0)
+		return true;
+	d->leave_ns = clock_now_ns() + LEAVE_NS;
+	return false;
 }
 
-/* The others first: they must not wait for our cleaning up. */
+/* The other nodes are told first, because they must not wait for our cleaning up. */
 static void
-leave_try(void *data)
+leave_announce(void *data)
 {
 	struct daemon *d = data;
 
-	if (leave_waits(d, /* local= */ false, leave_try))
+	if (leave_waits(d, LEAVE_ANNOUNCE, leave_announce))
 		return;
 	if (d->shell != nullptr && !d->stopping)
 		shell_leave(d->shell);
@@ -91,28 +94,35 @@ leave_try(void *data)
 	daemon_stop(d, PROCESS_EXIT_DONE);
 }
 
-/* Local programs stop before any engine tells the other nodes that this one leaves. */
+/* A node that the others have killed must not delay them with its backlog. */
 static void
-leave_prepare(void *data)
+leave_drain(void *data)
 {
 	struct daemon *d = data;
 
-	if (leave_waits(d, /* local= */ true, leave_prepare))
-		return;
-	d->leave_ns = clock_now_ns() + LEAVE_NS;
-	leave_try(d);
+	if (d->is_killed || !leave_waits(d, LEAVE_DRAIN, leave_drain))
+		leave_announce(d);
 }
 
+static void
+leave_local(void *d)
+{
+	if (!leave_waits(d, LEAVE_LOCAL, leave_local))
+		leave_drain(d);
+}
+
+/* The first cause counts.  For example, dlm_controld kills a node whose member leaves with
+ * CPG_REASON_PROCDOWN, even if that node is stopping. */
 void
 daemon_leave(struct daemon *d, const char *by)
 {
+	if (d->leave_ns != 0)
+		return;
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Node was shut down by %s. It is leaving the ring.",
 	    by);
 	recorder_text(SITE_LEAVING, 0, (const uint64_t [CS_RECORD_VALUES]) {}, by, strlen(by));
-	if (d->leave_ns != 0)
-		return;
 	d->leave_ns = clock_now_ns() + LEAVE_NS;
-	leave_prepare(d);
+	leave_local(d);
 }
 
 static void

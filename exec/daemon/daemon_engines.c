@@ -91,6 +91,9 @@ on_command(void *host, enum cs_command command, const void *data, size_t len)
 		return 0;
 	case CS_COMMAND_SHUTDOWN:
 		return daemon_leave_soon(d, data, len);
+	case CS_COMMAND_KILL:
+		d->is_killed = d->is_killed || d->leave_ns == 0;
+		return daemon_leave_soon(d, data, len);
 	case CS_COMMAND_PATIENCE:
 		return daemon_patience_command(d, data, len);
 	case CS_COMMAND_PATHS:

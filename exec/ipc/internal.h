@@ -196,6 +196,7 @@ struct ipc_server {
 	int tick_fd;			/* a timer */
 	bool work_added, tick_added, crowd_added;	/* The main loop has their descriptors. */
 	bool held;
+	bool has_hung_up;		/* It refuses all clients. */
 	struct ipc_block *last_block;	/* with the event that was stored last; NULL: it is gone */
 	uint32_t last_at;		/* where that event begins */
 	struct ipc_block *spent;	/* blocks that are still to be given back */
@@ -224,6 +225,8 @@ void ipc_conn_init(struct ipc_conn *conn, struct ipc_server *server, int fd,
 /* Give the connection a turn.  The connection may be freed afterwards. */
 void ipc_turn(struct ipc_conn *conn);
 void ipc_conn_rung(struct ipc_conn *conn, size_t bells);	/* the same, for its doorbell */
+/* 0, or the -errno with which that process is refused. */
+int ipc_authorise(const struct ipc_server *server, const struct ucred *peer);
 /* Make the work handler hang up; `drain`: after handling what the client has sent. */
 void ipc_cut(struct ipc_conn *conn, bool drain);
 /* Close the socket.  What the client has sent is still handled, unless ipc_cut() forbade it. */

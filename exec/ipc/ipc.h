@@ -125,6 +125,9 @@ int ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
     const struct ipc_handlers *handlers, void *host, struct ipc_server **ret_server);
 /* Closes all connections.  Accepts NULL; returns NULL. */
 struct ipc_server *ipc_server_free(struct ipc_server *server);
+/* Ends all connections and refuses new ones.  No client gets another event or reply.  The main loop
+ * still handles what each one has sent, and then reports its connection as closed. */
+void ipc_server_hang_up(struct ipc_server *server);
 /* Offer the records again that the engine left with -EAGAIN, round robin over connections. */
 void ipc_server_kick(struct ipc_server *server);
 /* The process that is furthest behind with its events; 0: no events wait. */

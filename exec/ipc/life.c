@@ -4,6 +4,7 @@
  * The life of a server and of its connections, as far as it needs no descriptors.
  */
 #include "config.h"
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -82,6 +83,8 @@ ipc_conn_hang_up(struct ipc_conn *conn)
 	ipc_backlog_drop(conn);
 	if (conn->state == IPC_CONN_OPEN) {
 		conn->state = IPC_CONN_CLOSING;
+		/* The client writes the head first, so it either sees this word or is drained. */
+		__atomic_store_n(&conn->page->hung_up, 1, __ATOMIC_SEQ_CST);
 		conn->drain_until =
 		    __atomic_load_n(&conn->page->to_daemon.head, __ATOMIC_SEQ_CST);
 	}
@@ -138,6 +141,28 @@ ipc_server_init(struct ipc_server *server, qb_loop_t *loop, const struct ipc_con
 	TAILQ_INIT(&server->unread);
 	for (size_t i = 0; i < IPC_QUEUE_COUNT; i++)
 		TAILQ_INIT(&server->queue[i]);
+}
+
+int
+ipc_authorise(const struct ipc_server *server, const struct ucred *peer)
+{
+	return server->has_hung_up ? -ECONNREFUSED
+	    : server->handlers.authorise(server->host, peer->uid, peer->gid, peer->pid);
+}
+
+void
+ipc_server_hang_up(struct ipc_server *server)
+{
+	struct ipc_conn *next;
+
+	server->has_hung_up = true;
+	for (struct ipc_conn *conn = TAILQ_FIRST(&server->conns); conn != nullptr; conn = next) {
+		next = TAILQ_NEXT(conn, link);
+		if (conn->state == IPC_CONN_HELLO)
+			ipc_conn_free(conn);
+		else if (conn->state == IPC_CONN_OPEN && !conn->cut)
+			ipc_cut(conn, /* drain= */ true);
+	}
 }
 
 void

@@ -131,13 +131,13 @@ hello_answer(struct ipc_conn *conn, struct hello *hello)
 	r = server->handlers.opened(server->host, conn);
 	if (r < 0) {
 		conn->state = IPC_CONN_CLOSING;		/* the timer was deleted above */
-		conn_refuse(conn, r, "not taken by the service");
+		conn_refuse(conn, r, "the service did not accept it");
 		return false;
 	}
 	r = welcome_send(conn->fd, 0, hello->created_fd);
 	/* The client waits for the welcome.  -EPIPE means that it has gone. */
 	if (r < 0 && r != -EPIPE)
-		ipc_disconnect(conn, "its welcome could not be sent");
+		ipc_disconnect(conn, "the reply to its first message could not be sent");
 	return true;
 }
 
@@ -153,7 +153,7 @@ conn_hello(struct ipc_conn *conn)
 		return;
 	rights_refuse(conn->fd);
 	if (r < 0)
-		conn_refuse(conn, r, "its first message was not taken");
+		conn_refuse(conn, r, "its first message was not accepted");
 	open = r == 0 && hello_answer(conn, &hello);
 	/* A descriptor that was not mapped may be anything, and closing it may take long. */
 	if (open && hello.created_fd < 0)
@@ -212,7 +212,7 @@ hello_late(void *data)
 {
 	struct ipc_conn *conn = data;
 
-	conn_refuse(conn, -ETIMEDOUT, "connected and said nothing");
+	conn_refuse(conn, -ETIMEDOUT, "it connected but sent nothing");
 }
 
 static void
@@ -221,7 +221,7 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 	struct ipc_conn *conn;
 	int r;
 
-	r = server->handlers.authorise(server->host, peer->uid, peer->gid, peer->pid);
+	r = ipc_authorise(server, peer);
 	if (r == 0 && !ipc_admit(server, peer))
 		r = -EMFILE;
 	conn = r == 0 ? calloc(1, sizeof *conn) : nullptr;

@@ -21,6 +21,13 @@ struct engines;
 struct ipc_shared;
 struct kv;
 
+/* The engines of a stopping daemon get their time in this order. */
+enum leave_step {
+	LEAVE_LOCAL,		/* Supervised programs stop, and can still use all services. */
+	LEAVE_DRAIN,		/* The last messages of clients reach the other nodes. */
+	LEAVE_ANNOUNCE,		/* Engines tell the other nodes that this one leaves. */
+};
+
 struct engines_config {
 	qb_loop_t *loop;
 	const struct config *config;	/* stays valid; names, backlog */
@@ -101,9 +108,9 @@ void engines_batch(struct engines *engines, bool on);
 /* To be called every few seconds.  True: many events have waited for slow clients, or frames for a
  * bypassed member, and none does any more.  So process_memory_trim() is worth its price. */
 bool engines_trim_due(struct engines *engines);
-/* This node wants to leave.  Asks the engines with CS_ENGINE_LOCAL, or the others.  False: an
- * engine asks for time, so call again soon. */
-bool engines_let_leave(struct engines *engines, bool local);
+/* This node wants to leave.  Asks the engines of that step.  False: an engine asks for time, so
+ * call again soon. */
+bool engines_let_leave(struct engines *engines, enum leave_step step);
 /* This node is about to leave.  True: engines sent messages that the others need; wait a little
  * until engines_have_left(). */
 bool engines_leave(struct engines *engines);

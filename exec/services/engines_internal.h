@@ -48,6 +48,8 @@ struct cs_host {			/* one engine's view of the daemon */
 	bool is_late;			/* loaded during a ring: it waits for the next one */
 	uint64_t own_count;		/* of the delivered ones: sent by this node */
 	bool has_left;			/* leave() has given its last answer */
+	uint64_t drain_count;		/* own_count when it last grew during LEAVE_DRAIN */
+	uint64_t drain_ns;		/* when that was; 0: that step has not begun */
 	uint64_t farewell_count;	/* own messages that must come before we leave; 0: none */
 	uint64_t sent_count, delivered_count;	/* messages to and from the ring */
 	uint64_t expire_ns;		/* when its timer ends; 0: it has none */

@@ -10,6 +10,7 @@
 #include <sys/param.h>
 #include <syslog.h>
 
+#include <corosync/util/units.h>
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
@@ -308,18 +309,41 @@ engine_leave(struct cs_host *host)
 	return host->has_left;
 }
 
+/* Like engine_leave(), but a ring that has stalled does not delay the stop for long. */
+static bool
+engine_drain(struct cs_host *host)
+{
+	constexpr uint64_t STALL_NS = 200 * MS_NS;
+	const uint64_t now_ns = shell_now_ns();
+
+	if (host->drain_ns == 0)
+		ipc_server_hang_up(host->server);
+	if (host->drain_ns == 0 || host->drain_count != host->own_count) {
+		host->drain_count = host->own_count;
+		host->drain_ns = now_ns;
+	}
+	return engine_leave(host) || now_ns >= host->drain_ns + STALL_NS;
+}
+
+static enum leave_step
+leave_step_of(const struct cs_engine *engine)
+{
+	if ((engine->flags & CS_ENGINE_DRAINS) != 0)
+		return LEAVE_DRAIN;
+	return (engine->flags & CS_ENGINE_LOCAL) != 0 ? LEAVE_LOCAL : LEAVE_ANNOUNCE;
+}
+
 /* Engines of older editions expect that the daemon ends at once, so they are not asked yet. */
 bool
-engines_let_leave(struct engines *set, bool local)
+engines_let_leave(struct engines *set, enum leave_step step)
 {
 	bool all = true;
 
 	for (size_t i = 0; i < set->count; i++) {
-		const struct cs_engine *engine = &set->host[i]->engine;
-		const bool is_local = (engine->flags & CS_ENGINE_LOCAL) != 0;
+		struct cs_host *host = set->host[i];
 
-		if (engine->abi >= CS_ENGINE_ABI_5 && is_local == local)
-			all = engine_leave(set->host[i]) && all;
+		if (host->engine.abi >= CS_ENGINE_ABI_5 && leave_step_of(&host->engine) == step)
+			all = (step == LEAVE_DRAIN ? engine_drain : engine_leave)(host) && all;
 	}
 	return all;
 }

@@ -54,10 +54,10 @@ typedef enum {
 typedef enum {
 	CPG_REASON_UNDEFINED = 0,	/* in member lists */
 	CPG_REASON_JOIN = 1,		/* called cpg_join() */
-	CPG_REASON_LEAVE = 2,		/* called cpg_leave() or cpg_finalize() */
+	CPG_REASON_LEAVE = 2,		/* called cpg_leave() */
 	CPG_REASON_NODEDOWN = 3,	/* its node left the ring */
 	CPG_REASON_NODEUP = 4,		/* its node came into the ring, and it was in the group */
-	CPG_REASON_PROCDOWN = 5		/* ended without leaving */
+	CPG_REASON_PROCDOWN = 5		/* finalized or exited, or its daemon was stopped */
 } cpg_reason_t;
 
 typedef enum {

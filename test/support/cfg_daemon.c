@@ -99,6 +99,7 @@ host_command(struct cs_host *, enum cs_command command, const void *data, size_t
 	case CS_COMMAND_REOPEN_LOGS:
 		return len == 0 ? 0 : -EOPNOTSUPP;
 	case CS_COMMAND_SHUTDOWN:
+	case CS_COMMAND_KILL:
 		ends = true;
 		return len > 0 ? 0 : -EINVAL;
 	case CS_COMMAND_LOAD:

@@ -88,6 +88,6 @@ cfg_kill_take(const struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	}
 	cfg->ops->log(cfg->host, LOG_ERR, "Killed by node %" PRIu32 "%s%s", from, mark, reason);
 	(void) snprintf(why, sizeof why, "node %" PRIu32 "%s%s", from, mark, reason);
-	if (cfg->ops->command(cfg->host, CS_COMMAND_SHUTDOWN, why, strlen(why)) < 0)
+	if (cfg->ops->command(cfg->host, CS_COMMAND_KILL, why, strlen(why)) < 0)
 		cfg->ops->fail(cfg->host, "killed by another node");
 }

@@ -24,7 +24,8 @@ sink_change(struct cpg_sink *sink, const struct cpg_change *change)
 [[noreturn]] void
 cpg_out_of_memory(const struct cpg_engine *engine)
 {
-	engine->ops->fail(engine->host, "no memory to apply an ordered message");
+	engine->ops->fail(engine->host, "it has no memory to apply a message that the other nodes "
+	    "apply");
 }
 
 [[gnu::noreturn]] static void
@@ -94,8 +95,8 @@ is_of_ours(struct cpg_engine *engine, uint32_t node_id, uint32_t id, uint32_t pi
 	if (local != nullptr && local->pid == pid && cpg_name_compare(&local->name, name) == 0)
 		return true;
 	engine->counters.refused++;
-	engine->ops->log(engine->host, LOG_ERR, "Ignored a message that came with this node's id "
-	    "and names the unknown process %u.", pid);
+	engine->ops->log(engine->host, LOG_ERR, "A message was ignored, because it has this node's "
+	    "id but names the unknown process %u.", pid);
 	return false;
 }
 
@@ -115,7 +116,7 @@ deliver_join(struct cpg_engine *engine, uint32_t node_id, const struct cpg_messa
 		return;
 	}
 	engine->counters.refused++;
-	engine->ops->log(engine->host, LOG_ERR, "Refused the join of process %u of node %u: %s",
+	engine->ops->log(engine->host, LOG_ERR, "Process %u of node %u cannot join its group: %s",
 	    message->pid, node_id, strerror(-r));
 	if (node_id != engine->ops->node_id(engine->host))
 		return;
@@ -146,8 +147,9 @@ deliver_joinlist(struct cpg_engine *engine, uint32_t node_id, const struct cpg_m
 		if (r < 0) {
 			engine->counters.refused++;
 			engine->ops->log(engine->host, LOG_ERR,
-			    "Ignored what node %u says about its process %u, because it "
-			    "contradicts this node's state: %s", node_id, member.pid, strerror(-r));
+			    "The report of node %u about its process %u was ignored, because it "
+			    "contradicts this node's list of group members: %s",
+			    node_id, member.pid, strerror(-r));
 		}
 	}
 }
@@ -231,7 +233,7 @@ cpg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *
 	if (cpg_message_decode(data, len, &message) < 0) {
 		engine->counters.malformed++;
 		engine->ops->log(engine->host, LOG_WARNING,
-		    "Malformed message of %zu bytes from node %u ignored", len, node_id);
+		    "A malformed message of %zu bytes from node %u was ignored.", len, node_id);
 		return;
 	}
 	switch (message.type) {
@@ -358,6 +360,16 @@ cpg_quorum(void *instance, const struct cs_quorum *)
 	cpg_pmxcfs_look(instance);
 }
 
+/* The daemon has disconnected all clients.  So each local process departs with PROCDOWN after its
+ * last message, as if it had exited, and no local process sees another one leave. */
+static int
+cpg_node_leave(void *instance)
+{
+	const struct cpg_engine *engine = instance;
+
+	return engine->local_count > 0 ? -EINPROGRESS : 0;
+}
+
 static void
 cpg_dump(void *instance)
 {
@@ -370,8 +382,8 @@ cpg_dump(void *instance)
 	size_t index;
 
 	engine->ops->log(engine->host, LOG_INFO,
-	    "Messages: %ju malformed, %ju of no member, %ju last words, %ju refused, %ju large "
-	    "ones cancelled",
+	    "Messages: %ju malformed, %ju from non-members, %ju delivered after their sender's "
+	    "node had left, %ju refused, %ju large ones cancelled",
 	    (uintmax_t) c->malformed, (uintmax_t) c->orphan, (uintmax_t) c->last_words,
 	    (uintmax_t) c->refused, (uintmax_t) c->large_void);
 	for (bool more = cpg_state_after(engine->state, nullptr, &last, &group, &index); more;
@@ -388,7 +400,7 @@ extern const struct cs_engine cs_engine_descriptor;
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
 	.abi = CS_ENGINE_ABI_7,
 	.size = sizeof (struct cs_engine),
-	.flags = CS_ENGINE_IN_PLACE,
+	.flags = CS_ENGINE_IN_PLACE | CS_ENGINE_DRAINS,
 	.service_id = 2,
 	.version = CPG_VERSION,
 	.name = "cpg",
@@ -412,4 +424,5 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.expire = cpg_expire,
 	.changed = cpg_bypass_changed,
 	.quorum = cpg_quorum,
+	.leave = cpg_node_leave,
 };

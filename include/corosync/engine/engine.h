@@ -140,6 +140,7 @@ enum cs_command {
 	CS_COMMAND_PATIENCE = 3,	/* data: one byte, enum cs_patience */
 	CS_COMMAND_PATHS = 4,		/* data: struct cs_paths */
 	CS_COMMAND_END_PROBATION = 5,	/* no data; -EINPROGRESS: a node is about to join */
+	CS_COMMAND_KILL = 6,		/* like SHUTDOWN, but no engine drains its clients */
 	CS_COMMAND_LOAD = 16,		/* an engine; data: its name, without the zero byte */
 	CS_COMMAND_UNLOAD = 17,		/* the same */
 };
@@ -435,6 +436,10 @@ cs_host_ops(const struct cs_host *host)
 /* conn_data() may get a record where it is, in memory that the client can change meanwhile.  The
  * engine copies each part before it checks it.  Older daemons ignore this flag. */
 #define CS_ENGINE_IN_PLACE	8u
+/* A stopping daemon disconnects this engine's clients before it calls leave(), and refuses new
+ * ones.  The engine still gets what they have sent, and then conn_close().  Its time in leave()
+ * ends early when none of its messages is delivered for 200 ms.  Older daemons ignore this flag. */
+#define CS_ENGINE_DRAINS	16u
 
 struct cs_engine {
 	uint32_t abi;			/* the edition; see "Versions" above */
@@ -507,7 +512,8 @@ struct cs_engine {
 	 * multicast that the others need, so leave after it was delivered here; the daemon waits
 	 * 10 ms at most for all engines together.  From edition 5 on, -EINPROGRESS: call again
 	 * soon, for 1 s at most, while the daemon works as before.  The engines with
-	 * CS_ENGINE_LOCAL get such a second first, and then the others get theirs. */
+	 * CS_ENGINE_LOCAL get such a second first, then those with CS_ENGINE_DRAINS, and then the
+	 * others. */
 	int (*leave)(void *instance);
 	/* What config_read() asked for; everything is lent for the call. */
 	void (*config_was_read)(void *instance, const struct cs_config_file *file);

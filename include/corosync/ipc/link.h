@@ -90,9 +90,10 @@ struct ipc_page {		/* the beginning of the memory */
 	uint32_t reply_wish;		/* enum ipc_reply_wish */
 	uint32_t send_lock;		/* enum ipc_lock */
 	uint32_t knows_armed_at;	/* always 1; libraries may read it before IPC_ARMED_AT */
+	uint32_t hung_up;		/* 1: the daemon handles no records that are written now */
 };
 static_assert(sizeof(struct ipc_page) <= IPC_PAGE_BYTES, "the page holds it");
-static_assert(sizeof(struct ipc_page) == 276, "same layout for 32 and 64 bits");
+static_assert(sizeof(struct ipc_page) == 280, "same layout for 32 and 64 bits");
 static_assert(IPC_CALL_RESERVE_BYTES <= IPC_RING_SMALL_BYTES / 2, "a call always fits");
 
 /* Positions are multiples of 8, so the word has room for both. */

@@ -166,7 +166,7 @@ conn_hello(struct ipc_conn *conn)
 	struct wire *wire = wire_of(conn);
 	int r;
 
-	r = server->handlers.authorise(server->host, 0, 0, conn->pid);
+	r = ipc_authorise(server, &(struct ucred) { .pid = conn->pid });
 	if (r == 0) {
 		conn_map(conn);
 		conn->state = IPC_CONN_OPEN;
