@@ -185,6 +185,10 @@ class Answers(unittest.TestCase):
         known = pair.lines(cib({"maintenance-mode": "true"}))
         for lost in [[], *([each for each in pair.good if each != line] for line in pair.good)]:
             self.assertRegex(pair.report({1: known, 2: lost}), "^warning .*maintenance mode")
+        late = {"quorumtool": None, **cib({"stonith-enabled": "false"}, resources="<bundle/>")}
+        down = {"quorumtool": (1, ""), "cfgtool": (1, ""), "exe -v": (127, ""), **STOPPED}
+        self.assertRegex(pair.report({1: pair.lines(late), 2: pair.lines(down)}),
+                         "^unknown .*not running on n2.*without fencing")
 
     def test_no_set_of_late_answers_gives_a_warning(self) -> None:
         rng = random.Random(1)
@@ -194,6 +198,7 @@ class Answers(unittest.TestCase):
                 has_all = all(line in sent[n] for n in IDS for line in pair.good
                               if b'["space",' not in line)
                 self.assertRegex(pair.report(sent), "^ok" if has_all else "^unknown")
+                self.assertNotRegex(pair.report(sent), BLAME + "|not running")
 
 
 class Warnings(unittest.TestCase):

@@ -111,7 +111,7 @@ def _resource_faults(now: Status, waiting: Iterable[str]) -> Iterator[tuple[str,
     idle = _idle(now)
     for name, each in now.all.items():
         is_incomplete = len(each.running) < each.configured or name in idle
-        if each.failed and is_incomplete:
+        if each.failed - each.banned and is_incomplete:
             yield name, (f"The resource %s has failed on {listed(each.failed)}, and runs on "
                          f"{listed(each.running)}. {CLEANUP}{name}")
         elif name in idle and name not in waiting:

@@ -10,7 +10,7 @@ import subprocess
 import time
 import zlib
 from base64 import b64decode
-from concurrent.futures import Future, wait
+from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextlib import ExitStack
 from typing import Any, cast
 
@@ -180,17 +180,19 @@ class Census:
         """This machine may have an outdated list, so the lists of the others count too."""
         while time.monotonic() < self.deadline:
             work: list[Future[Any]] = [*self.work, *self.parsed.values()]
-            have_ended = all(each.done() for each in work)
+            ended = {each for each in work if each.done()}
             for found in [self.local, *self.found.values()]:
                 for node in self._nodes_of(found):
                     if node.id not in self.nodes:
                         self.nodes[node.id], self.found[node.id] = node, Findings()
                         self.work.append(background(self._node_visit, node,
                                                     len(self.nodes) <= RECORDS_MAX))
-            if have_ended and len(work) == len(self.work) + len(self.parsed):
+            if len(ended) == len(self.work) + len(self.parsed):
                 return
             self._explain_anew()
-            time.sleep(TICK_S)
+            # The file of a host arrives before its visit ends, so this also needs a timeout.
+            work = [*self.work, *self.parsed.values()]
+            wait(set(work) - ended, TICK_S, FIRST_COMPLETED)
 
     def _explain_anew(self) -> None:
         """Works on the records that have come, while others are still awaited."""

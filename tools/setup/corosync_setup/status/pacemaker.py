@@ -23,14 +23,16 @@ class Pacemaker:
         self.names = {number: machine.name for number, machine in picture.machines.items()}
         self.facts = {number: each for number in self.names if (each := found[number].fencing())
                       and "systemctl" not in each.failed + each.missing}
-        self.members = {n: each for n, each in self.facts.items() if n in picture.members}
+        # If no daemon has answered, a running Pacemaker shows that its node is a member.
+        self.inside = picture.members or [n for n, each in self.facts.items() if each.runs]
+        self.members = {n: each for n, each in self.facts.items() if n in self.inside}
         self.managers = [each for each in self.members.values() if each.runs]
         self.resources, self.recoveries = self._answers("resources"), self._answers("recovery")
         self.has_two_node = any(found[number].has_two_node() for number in picture.members)
         self.renamed = renamings(picture.pacemaker_names, file) if file else []
 
     def _answers(self, name: str) -> dict[int, Recovery]:
-        return {n: each for n in self.picture.members if (each := self.found[n].read(name))}
+        return {n: each for n in self.inside if (each := self.found[n].read(name))}
 
     def _service_problems(self) -> Iterator[str]:
         is_used = any(each.runs for each in self.facts.values())

@@ -414,12 +414,20 @@ class Verdict:
     def _host_gaps(self) -> list[str]:
         return self._merged({number: each.gaps() for number, each in self.unchecked.items()})
 
-    def _nodes(self) -> list[Report]:
-        nodes = [self._node(number) for number in self.names]
-        # Pacemaker would fence the nodes that do not start together with the first one.
-        if stopped := [node["name"] for node in nodes if node["state"] == "stopped"]:
+    def _stopped_check(self) -> None:
+        """Pacemaker would fence the nodes that do not start together with the first one."""
+        if stopped := [name for n, name in self.names.items() if self._state(n) == "stopped"]:
             self.problems.append(f"corosync is not running on {some(stopped)}. Run: "
                                  + self.line("start", *stopped))
+
+    def _pacemaker_check(self) -> None:
+        self.problems += self.pacemaker.problems()
+        for sentences in self.pacemaker.node_problems():
+            self.problems += self._merged(sentences)
+
+    def _nodes(self) -> list[Report]:
+        nodes = [self._node(number) for number in self.names]
+        self._stopped_check()
         denials = [denial_find(self.found[number].error) for number in self.names]
         self.gaps += sorted({each.remedy for each in denials if each})
         if len({node["version"] for node in nodes} - {None}) > 1:
@@ -434,6 +442,8 @@ class Verdict:
     def _without_members(self, silent: list[str]) -> Report:
         has_errors = any("votes" in each.unreadable for each in self.unchecked.values())
         why = "." if has_errors else f", and {some(silent)} did not answer in time. {MORE_TIME}"
+        self._stopped_check()
+        self._pacemaker_check()
         return {"status": "unknown", "problems": [f"No daemon has reported its members{why}",
                                                   *self.problems, *self._host_gaps()]}
 
@@ -457,10 +467,8 @@ class Verdict:
         if witness := self._witness():
             parts["witness"] = witness
         self._spare_check()
-        self.problems += self.pacemaker.problems()
         self._dangers_check()
-        for sentences in self.pacemaker.node_problems():
-            self.problems += self._merged(sentences)
+        self._pacemaker_check()
         level = ("critical" if quorum["split"] or not quorum["quorate"] else
                  "warning" if self.problems else
                  "unknown" if self.gaps or self._host_gaps() else "ok")
