@@ -33,7 +33,7 @@ def hooks(modules: list[str], name: str) -> Iterator[Any]:
     return (getattr(importlib.import_module(f".{each}", __package__), name) for each in modules)
 
 
-def parser_make(version: str) -> ArgumentParser:
+def parser_make(version: str, modules: list[str] = COMMANDS) -> ArgumentParser:
     from argparse import ArgumentParser
     from .options import Commands
 
@@ -41,7 +41,7 @@ def parser_make(version: str) -> ArgumentParser:
                             description="Makes and changes a cluster over ssh.")
     parser.add_argument("--version", action="version", version=f"corosync-setup {version}")
     choices = Commands(parser)
-    for commands_add in hooks(COMMANDS, "commands_add"):
+    for commands_add in hooks(modules, "commands_add"):
         commands_add(choices)
     return parser
 
@@ -84,7 +84,9 @@ def _command(places: Places, version: str) -> int:
     from .options import Options
     from .run import SIGNALS, Run, reason, say
 
-    options = parser_make(version).parse_args(namespace=Options(places=places, version=version))
+    # status has a time limit, so it does not import the other commands.
+    parser = parser_make(version, COMMANDS[:1] if sys.argv[1:2] == ["status"] else COMMANDS)
+    options = parser.parse_args(namespace=Options(places=places, version=version))
     run = Run(options.dry_run)
     for number in SIGNALS:
         if signal.getsignal(number) != signal.SIG_IGN:

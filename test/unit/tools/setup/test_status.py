@@ -91,7 +91,7 @@ class Pair:
         votes = "Expected votes: 2\nTotal votes: 2\nQuorum: " + (
             "1\nFlags: 2Node" if has_two_node else "2")
         self.programs: Programs = {part: (0, text) for part, text in {
-            "quorumtool": f"Quorate: Yes\n{votes}\nMembership information\n 1 1 a\n 2 1 b\n",
+            "quorumtool": f"Quorate: Yes\n{votes}\nMembership information\n1 1 NR a\n2 1 NR b",
             "cfgtool": '{"nodes": []}', "qdevice": "State: Connected", "witness": witness,
             "corosync -v": "3.99+0.6.0", "exe -v": "3.99+0.6.0", "MainPID": "7", "--print": printed,
             "patience": "a (u32) = 1", "stats": "a (u32) = 1", "-t -c": json.dumps(TESTED),
@@ -243,6 +243,9 @@ class Warnings(unittest.TestCase):
         for keys, expected in (({}, "^warning If n1 or n2 fails.*witness"), (PAIR, "^ok$"),
                                (TIE, "^warning If n1 fails"), (WITNESS, "^ok$")):
             self.assertRegex(Pair(keys).with_both({}), expected)
+        revoted = "Quorate: Yes\nExpected votes: 1\nQuorum: 1\nMembership information\n"
+        self.assertRegex(Pair(PAIR).with_both({"quorumtool": (0, revoted + "1 1 NR a\n2 0 NR b")}),
+                         "^warning If n1 fails.* votes in use differ")
 
     def test_sync_is_advised_only_if_a_node_has_a_key(self) -> None:
         pair = Pair(PAIR)

@@ -189,13 +189,18 @@ class Census:
                                                     len(self.nodes) <= RECORDS_MAX))
             if len(ended) == len(self.work) + len(self.parsed):
                 return
-            self._explain_anew()
+            if self._has_all_records() or self.deadline - time.monotonic() < self.options.wait / 2:
+                self._explain_anew()
             # The file of a host arrives before its visit ends, so this also needs a timeout.
             work = [*self.work, *self.parsed.values()]
             wait(set(work) - ended, TICK_S, FIRST_COMPLETED)
 
+    def _has_all_records(self) -> bool:
+        asked = [*self.found.values()][:RECORDS_MAX]
+        return bool(asked) and all("records" in found.answers for found in asked)
+
     def _explain_anew(self) -> None:
-        """Works on the records that have come, while others are still awaited."""
+        """Works on the records that have come.  Each further one needs a new run."""
         records = {found.text("records") for found in [self.local, *self.found.values()]} - {""}
         if len(records) > self.explained and all(each.done() for each in self.explanations):
             self.explained = len(records)

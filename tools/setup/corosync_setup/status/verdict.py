@@ -229,11 +229,19 @@ class Verdict:
                     or all("witness" in each.answers for each in members))
         if not is_known or not self.view.quorate or len(members) < 2:
             return
-        is_plain_pair = len(self.names) == 2 and not rules.device and not rules.has_witness
         if vital := self.vital():
-            self.problems.append(
-                f"If {either(vital)} fails, the cluster loses quorum." + is_plain_pair * (
-                    " Run 'corosync-setup witness PATH'. Or run 'corosync-setup device add HOST'."))
+            self.problems.append(f"If {either(vital)} fails, the cluster loses quorum."
+                                 + self._spare_advice())
+
+    def _spare_advice(self) -> str:
+        view, rules = self.view, self.picture.rules
+        has_other_votes = any(member.votes != rules.votes.get(number, member.votes)
+                              for number, member in view.members.items())
+        if view.expected and (has_other_votes or view.expected > max(rules.expected, rules.total)):
+            return " The votes in use differ from those in corosync.conf; see corosync-quorumtool."
+        has_help = rules.device or rules.has_witness or "two_node" in rules.options
+        return (" Run 'corosync-setup witness PATH'. Or run 'corosync-setup device add HOST'."
+                if len(self.names) == 2 and not has_help else "")
 
     def _is_forced(self) -> bool:
         """Whether the members owe their quorum to other votes than those that they have loaded."""
