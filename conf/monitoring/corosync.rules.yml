@@ -18,7 +18,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The metrics of corosync on {{ $labels.instance }} are {{ $value | humanizeDuration }} old"
-          description: "The daemon hangs, or corosync-metrics.service does not run."
+          description: "The daemon hangs, or corosync-metrics.service is not running."
 
       - alert: CorosyncNoQuorum
         expr: corosync_quorate == 0
@@ -26,7 +26,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no quorum"
-          description: "Programs that need quorum have stopped there.  corosync-quorumtool shows who is absent."
+          description: "Programs that need quorum have stopped there.  corosync-quorumtool shows which nodes are missing."
 
       - alert: CorosyncUnprotected
         expr: >-
@@ -35,15 +35,15 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The witness of {{ $labels.cluster }} does not let each half go on"
-          description: "corosync-quorumtool says which half could go on, and why not the other."
+          summary: "The witness of {{ $labels.cluster }} cannot break every tie"
+          description: "If the cluster splits in half, or half of its nodes fail, it may lose quorum.  corosync-quorumtool shows which half would stay quorate, and why the other would not."
 
       - alert: CorosyncWitnessUnusable
         expr: corosync_witness_usable == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot use the witness"
+          summary: "{{ $labels.instance }} cannot use the witness, the tie-breaker on shared storage"
           description: "corosync-quorumtool on that node names the fault."
 
       - alert: CorosyncQuorumDeviceNotVoting
@@ -61,8 +61,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }} is not in the ring of all others"
-          description: "Its daemon or its network is down.  corosync-cfgtool -s on both sides shows more."
+          summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }} is missing from the membership of at least one other node"
+          description: "Its daemon or its network is down.  Run corosync-cfgtool -s on that node and on another one."
 
       - alert: CorosyncNodeSick
         expr: >-
@@ -71,8 +71,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }}{{ if lt $value 2.0 }}, or a path to it,{{ end }} holds up the ring"
-          description: "Its answers are lost or late.  Look at its load and at the network."
+          summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }}{{ if lt $value 2.0 }}, or a path to it,{{ end }} is degraded and delays messages"
+          description: "Its replies are lost or late.  Check its load and the network."
 
       - alert: CorosyncLinkDown
         expr: >-
@@ -90,7 +90,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Link {{ $labels.link }} from {{ $labels.instance }} to node {{ $labels.node }} ({{ $labels.name }}) loses {{ $value | humanizePercentage }} of its packets"
-          description: "Look at the cables and the switch ports on this way."
+          description: "Check the cables and the switch ports between these nodes."
 
       - alert: CorosyncNoRing
         expr: corosync_ring_attempts > 3
@@ -98,14 +98,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot form a ring"
-          description: "Frames probably do not get through: look at the firewall and the network."
+          description: "Its packets probably do not get through.  Check the firewall and the network."
 
-      - alert: CorosyncRingUnstable
-        expr: increase(corosync_rings_total[15m]) > 6
+      - alert: CorosyncNodeExcluded
+        expr: >-
+          max by (cluster) (increase(corosync_unplanned_exclusions_total[15m])
+          * on (instance) group_left (cluster) corosync_cluster_info) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The ring of {{ $labels.instance }} has changed {{ $value | humanize }} times in 15 minutes"
-          description: "A node or a link comes and goes.  The log names the cause of each change."
+          summary: "Cluster {{ $labels.cluster }} has lost a node without a clean stop in the last 15 minutes"
+          description: "The node crashed, lost power or its network, or was fenced.  To see which node and why, run: corosync-fplay --cluster --explain --since -30m"
+
+      - alert: CorosyncRingUnstable
+        expr: increase(corosync_unplanned_rings_total[15m]) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "Failures have changed the membership on {{ $labels.instance }} about {{ $value | printf \"%.0f\" }} times in 15 minutes"
+          description: "A node or a link is flapping.  corosync-fplay --cluster --explain names the cause of each change."
 
       - alert: CorosyncFramesLost
         expr: >-
@@ -114,16 +123,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the frames for {{ $labels.instance }} get lost"
-          description: "If there is no CorosyncBufferFull for this node, the network loses them."
+          summary: "{{ $value | humanizePercentage }} of the data packets for {{ $labels.instance }} are lost"
+          description: "Check the network, unless the alert CorosyncBufferFull also fires for this node."
 
       - alert: CorosyncBufferFull
         expr: rate(corosync_datagrams_lost_total{cause="receive buffer"}[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} drops frames because its receive buffer is full"
-          description: "The daemon gets too little processor time, or totem.socket_buffer is small."
+          summary: "{{ $labels.instance }} drops packets because its receive buffer is full"
+          description: "The daemon gets too little CPU time, or totem.socket_buffer is too small."
 
       - alert: CorosyncSlowClient
         expr: corosync_client_unread_bytes > 8e6
@@ -131,7 +140,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.program }} on {{ $labels.instance }} does not read its events"
-          description: "{{ $value | humanize1024 }}B wait for it.  If they become too many, it slows down the whole ring."
+          description: "{{ $value | humanize1024 }}B of events are queued for it.  If the queue keeps growing, all nodes have to send more slowly."
 
       - alert: CorosyncSlowed
         expr: >-
@@ -141,15 +150,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A slow node or client limits what {{ $labels.instance }} can send"
-          description: "corosync-top on each node shows which client does not read, and which node lacks frames."
+          description: "corosync-top on each node shows which client does not read its events, and which node is falling behind."
 
       - alert: CorosyncLatency
         expr: histogram_quantile(0.99, rate(corosync_message_latency_seconds_bucket[5m])) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Messages of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
-          description: "corosync-top shows what limits the ring."
+          summary: "The slowest 1 % of the messages from {{ $labels.instance }} take {{ $value | humanizeDuration }} or more to be delivered"
+          description: "corosync-top shows what limits the throughput."
 
       - alert: CorosyncReplicasDown
         expr: corosync_replicas_ready == 0
@@ -163,7 +172,7 @@ groups:
         expr: corosync_replicas_lost == 1 and corosync_replicas_durable == 1 unless corosync_replicas_lost offset 1d == 1
         labels: {severity: critical}
         annotations:
-          summary: "The replicas of {{ $labels.group }} began empty, although they have directories"
+          summary: "The replicas of {{ $labels.group }} started with an empty state, although they have data directories"
           description: "Mount their volumes and start them again, or restore a backup."
 
       - alert: CorosyncReplicasDegraded
@@ -172,4 +181,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Only {{ $value }} replicas of {{ $labels.group }} are ready"
-          description: "corosync-replicatool names the nodes."
+          description: "corosync-replicatool shows on which nodes a replica is not ready."
