@@ -4,7 +4,7 @@
 
 Pacemaker's configuration (the CIB) can fence other machines, or replace that of the cluster.
 Stored voters can replace the cluster's, and the note of a loose witness would get that witness
-erased.  Promises and ring numbers stay, because they only make the daemon careful.
+erased.  Leases and ring numbers stay, because they only make the daemon careful.
 """
 from .common.checks import Check, Refusal, offer
 from .common.cib import CIB, Cib
@@ -53,12 +53,12 @@ def check(file: Settings, new: list[Host], members: list[Host], options: Options
         found = [cibs[host] for host in among if host in cibs]
         return max(found, key=lambda cib: (bool(cib.resources), cib.version)) if found else None
 
-    faults = [f"{host.name} has a configuration of Pacemaker from earlier. {fault}"
+    faults = [f"{host.name} still has a Pacemaker configuration from earlier use. {fault}"
               for host in new if host in cibs and (fault := harm(
                   cibs[host], names, newest(members), newest([h for h in new if h is not host])))]
     if faults and not options.accepts(Check.FOREIGN_CIB):
         raise Refusal(Check.FOREIGN_CIB, "\n".join([
-            *faults, f"To set it aside, run there: {CIB_REMEDY}",
+            *faults, f"To move it to a backup directory, run there: {CIB_REMEDY}",
             f"Nothing was changed. {offer(Check.FOREIGN_CIB)} keeps that configuration."]))
     for fault in faults:
         say(f"Warning: {fault}")
@@ -67,22 +67,22 @@ def check(file: Settings, new: list[Host], members: list[Host], options: Options
 
 def set_aside(run: Run, file: Settings, hosts: list[Host]) -> None:
     """The daemons of these hosts are stopped, and get this file next."""
-    for host in run.step("set aside the voters of any earlier cluster", hosts):
+    for host in run.step("rename the quorum state files of any earlier cluster to *.old", hosts):
         run.way_back += [(host, "past_restore", (path,))
                          for path in host.call("past_set_aside", _state(file))]
 
 
 def file_set_aside(run: Run, files: list[Settings]) -> None:
     """Keeps the daemons of these hosts from starting again, whichever unit asks for that."""
-    run.step("move corosync.conf aside", [file.host for file in files])
+    run.step("rename corosync.conf, so that corosync cannot start", [file.host for file in files])
     for file in [] if run.dry else files:
         file.host.call("past_file_set_aside", file.text)
 
 
 def leave(run: Run, files: list[Settings]) -> None:
     """The hosts of these files have left the cluster.  There is no way back."""
-    run.step("set aside corosync.conf, the voters and Pacemaker's configuration, and delete the "
-             "key", [file.host for file in files])
+    run.step("keep corosync.conf, the quorum state files and Pacemaker's configuration "
+             "only as backups, and delete the key", [file.host for file in files])
     for file in [] if run.dry else files:
         keys = [file.key_path] * file.has_key_file
         if place := file.host.call("past_leave", file.text, _state(file), keys):
