@@ -210,7 +210,7 @@ is_excused()		# I FAULT
 is_stop_in_cut()	# I FAULT
 {
 	[[ ${causes[$2]} == *@(partition|one-way)* ]] && was_stopped "$1" &&
-		grep -q "leave did not reach.*n$1 was fenced" "$work/explained.$round"
+		grep -q "stop did not reach.*n$1 was fenced" "$work/explained.$round"
 }
 
 # --cluster asks only the nodes of the list, so the operator fetches the record of a removed victim.

@@ -17,6 +17,7 @@
 #include <corosync/util/text.h>
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_crashes.h"
+#include "tools/fplay/fplay_end.h"
 #include "tools/fplay/explain/explain.h"
 #include "tools/fplay/fplay_fence.h"
 #include "tools/fplay/fplay_find.h"
@@ -34,7 +35,6 @@
 #define FOLLOW_NS	100000000L	/* between two looks at a living daemon */
 #define DAY_NS		(86400 * SEC_NS)
 #define WAIT_S		30u		/* for the records of other nodes */
-#define SILENCE_S	2u		/* a living daemon records several events in a second */
 
 enum { OPTION_SINCE = 256, OPTION_UNTIL, OPTION_REPORT, OPTION_TIMELINE, OPTION_VERSION,
 	OPTION_EXPLAIN, OPTION_CLUSTER, OPTION_WAIT, OPTION_EXPORT, OPTION_USER, OPTION_CRASHES };
@@ -67,30 +67,32 @@ static void
 usage(FILE *to)
 {
 	(void) fprintf(to, "usage: corosync-fplay [options] [file ...]\n\n"
-	    "Prints the last events of the daemon, which may be dead or alive.  Several files are\n"
-	    "shown on one time axis.\n\n"
+	    "Prints the flight record, which holds the last events of the running or exited\n"
+	    "daemon.  The events of several files are merged by time.\n\n"
 	    "      --explain          print the cause of each incident instead of the events\n"
 	    "      --cluster          fetch the records of all nodes over ssh\n"
-	    "      --user NAME        the login for --cluster: root, or a user with sudo\n"
-	    "      --wait SECONDS     how long --cluster waits for them; 30 by default\n"
-	    "      --export           write the records of all lives, as --cluster needs them\n"
+	    "      --user NAME        the ssh login for --cluster: root, or a user with sudo\n"
+	    "      --wait SECONDS     how long --cluster waits for the nodes; 30 by default\n"
+	    "      --export           write the records of all runs in the format for --cluster\n"
 	    "  -t, --time             print time, subsystem and level of each event\n"
 	    "  -j, --json             print one JSON object for each event\n"
 	    "      --timeline PAGE    write an HTML page that shows the events on a time axis\n"
-	    "  -f, --follow           go on with what the daemon does now\n"
-	    "  -p, --previous N       an earlier life of the daemon; 1 is the last one\n"
-	    "      --crashes          list each N that ended by a crash in the last 30 days\n"
-	    "  -i, --instance NAME    the daemon of this instance\n"
-	    "      --since TIME       14:05, '2026-12-23 14:05:09.5', @1766498709, -90s: before\n"
-	    "      --until TIME       the last event\n"
-	    "  -s, --subsystem LIST   such as TOTEM,CPG\n"
-	    "  -e, --event LIST       such as state,token\n"
-	    "  -l, --level LEVEL      this one and more urgent ones; error, notice, ...\n"
-	    "  -n, --node ID          events of this node, and events about it\n"
-	    "  -c, --connection PID   events of this client\n"
+	    "  -f, --follow           keep printing new events as the daemon records them\n"
+	    "  -p, --previous N       read an earlier run of the daemon; 1 is the most recent\n"
+	    "      --crashes          list the N of each run that crashed in the last 30 days\n"
+	    "  -i, --instance NAME    read the record of the daemon with this instance name\n"
+	    "      --since TIME       print only events from this time on\n"
+	    "      --until TIME       print only events up to this time\n"
+	    "  -s, --subsystem LIST   print only these subsystems, such as TOTEM,CPG\n"
+	    "  -e, --event LIST       print only these kinds of events, such as state,token\n"
+	    "  -l, --level LEVEL      print only this or a higher severity, such as notice\n"
+	    "  -n, --node ID          print only events recorded by this node, or about it\n"
+	    "  -c, --connection PID   print only events of the client with this process id\n"
 	    "      --report[=FILE]    write an archive for a bug report, without secrets\n"
 	    "  -h, --help             show this text\n"
-	    "      --version          show the version\n");
+	    "      --version          show the version\n\n"
+	    "A TIME is 14:05, '2026-12-23 14:05:09.5', @1766498709 (seconds since 1970), or -90s\n"
+	    "(90 seconds before the last event).\n");
 }
 
 /* --- options --------------------------------------------------------------------------------- */
@@ -104,8 +106,8 @@ number_read(const char *text, const char *option, uint64_t max, uint64_t *ret_nu
 	*ret_number = strtoull(text, &end, 0);
 	if (end != text && *end == '\0' && errno == 0 && text[0] != '-' && *ret_number <= max)
 		return true;
-	(void) fprintf(stderr, "corosync-fplay: %s needs a number, and '%s' is none\n", option,
-	    text);
+	(void) fprintf(stderr, "corosync-fplay: %s needs a number up to %llu, not '%s'\n", option,
+	    (unsigned long long) max, text);
 	return false;
 }
 
@@ -167,8 +169,9 @@ option_take(struct options *o, int option)
 	case 'l':
 		ok = fplay_level_read(optarg, &o->select.level);
 		if (!ok)
-			(void) fprintf(stderr, "corosync-fplay: '%s' is no level; allowed: emerg, "
-			    "alert, crit, error, warning, notice, info, debug, trace\n", optarg);
+			(void) fprintf(stderr, "corosync-fplay: '%s' is not a level; allowed: "
+			    "emerg, alert, crit, error, warning, notice, info, debug, trace\n",
+			    optarg);
 		break;
 	case 'h':
 		usage(stdout);
@@ -216,7 +219,8 @@ options_take(struct options *o, int argc, char **argv)
 		r = option_take(o, option);
 	for (; r == 0 && optind < argc; optind++) {
 		if (o->path_count == FILES_MAX) {
-			(void) fprintf(stderr, "corosync-fplay: more than %u files\n", FILES_MAX);
+			(void) fprintf(stderr, "corosync-fplay: cannot read more than %u files\n",
+			    FILES_MAX);
 			return EXIT_FAILURE + 1;
 		}
 		o->path[o->path_count++] = argv[optind];
@@ -240,8 +244,9 @@ times_take(struct options *o, uint64_t last_ns)
 	for (size_t i = 0; i < 2; i++)
 		if (times[i].text != nullptr
 		    && !fplay_time_read(times[i].text, last_ns, times[i].ns)) {
-			(void) fprintf(stderr, "corosync-fplay: '%s' is no time; allowed: 14:05, "
-			    "14:05:09.5, '2026-12-23 14:05', @1766498709, -90s\n", times[i].text);
+			(void) fprintf(stderr, "corosync-fplay: '%s' is not a time; allowed: "
+			    "14:05, 14:05:09.5, '2026-12-23 14:05', @1766498709, -90s\n",
+			    times[i].text);
 			return false;
 		}
 	o->select.since_ago = o->since != nullptr && o->since[strspn(o->since, " ")] == '-';
@@ -264,9 +269,9 @@ missing_why(const struct options *o)
 	if (o->path_count > 0)
 		return "";
 	if (o->life > 0)
-		return ".  There are fewer records of earlier lives; blackbox_history in "
-		    "corosync.conf(5) says which are kept";
-	return ".  No daemon of this instance has run since the start of the machine, or it has "
+		return ".  Not that many earlier runs are stored; blackbox_history in "
+		    "corosync.conf(5) sets how many are kept";
+	return ".  No daemon of this instance has run since the machine booted, or it uses "
 	    "another run directory.  Name a file, or use --instance";
 }
 
@@ -345,8 +350,9 @@ files_add(struct fplay_merge *merge, const struct options *o)
 	if (o->explain)
 		fplay_fences_add(merge);
 	if (o->life == 0 && strstr(path, "/" CS_RECORD_NAME) == nullptr)
-		(void) fprintf(stderr, "corosync-fplay: the present daemon has no record, or none "
-		    "has run since the start of the machine.  This is an earlier one: %s\n", path);
+		(void) fprintf(stderr, "corosync-fplay: the running daemon has no record, or none "
+		    "has run since the machine booted.  This is the record of an earlier run: %s\n",
+		    path);
 	if (strstr(path, "/" CS_RECORD_NAME) == nullptr)
 		run_say(o, merge->source[0].file);
 	return true;
@@ -382,56 +388,6 @@ event_print(struct replay *replay, const struct fplay_event *event)
 	return (size_t) (replay->out.end - replay->out.at) > LINE_BYTES_MAX || flush(replay);
 }
 
-/* A daemon that hangs or was stopped looks like an idle one, apart from the time. */
-static void
-silence_print(const struct fplay_file *file)
-{
-	uint64_t now_s = (uint64_t) time(nullptr), last_s = fplay_file_last_ns(file) / 1000000000;
-
-	if (last_s != 0 && now_s > last_s + SILENCE_S && fplay_is_written(file))
-		(void) printf("The daemon of node %u runs, but has recorded nothing for %llu s: it "
-		    "hangs, was stopped, or gets no processor.\n",
-		    (unsigned int) fplay_file_head(file)->node_id,
-		    (unsigned long long) (now_s - last_s));
-}
-
-/* What the threads of a dead daemon were doing, and how it ended.  The record of a living daemon
- * may have been copied, and the copy looks as if the daemon had been killed. */
-static void
-end_print(const struct fplay_file *file, bool named)
-{
-	const struct cs_record_head *h = fplay_file_head(file);
-	bool alive = fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE || fplay_is_alive(file);
-	struct fplay_event event;
-	char text[LINE_BYTES_MAX];
-	const bool cut_short = h->end == CS_RECORD_RUNNING && fplay_file_is_partial(file);
-
-	for (size_t i = 0; fplay_file_doing(file, i, &event); i++) {
-		struct fplay_out out = { text, text + sizeof text };
-
-		if (event.site == nullptr || h->end == CS_RECORD_STOPPED || cut_short)
-			continue;
-		fplay_text(&out, &event);
-		(void) printf("%s of node %u %s: %.*s\n", event.thread, (unsigned int) h->node_id,
-		    alive ? "is in" : "ended in", (int) (out.at - text), text);
-	}
-	if (h->end == CS_RECORD_CRASHED)
-		(void) printf("The daemon of node %u was ended by signal %u (%s).\n",
-		    (unsigned int) h->node_id, (unsigned int) h->end_value,
-		    strsignal((int) h->end_value));
-	else if (cut_short)
-		(void) printf("This is only the history that node %u had written to disk, and its "
-		    "later events are missing.  The daemon ended without notice, as in a power "
-		    "failure or a reset%s.\n", (unsigned int) h->node_id,
-		    named ? "; or it still runs" : "");
-	else if (h->end == CS_RECORD_RUNNING && !alive)
-		(void) printf("The daemon of node %u ended without notice, for example by SIGKILL, "
-		    "for want of memory, or with its machine%s.\n", (unsigned int) h->node_id,
-		    named ? "; or this file was copied while it ran" : "");
-	else if (alive)
-		silence_print(file);
-}
-
 /* A dead daemon is often started again before anybody looks. */
 static void
 previous_print(const struct options *o)
@@ -444,8 +400,8 @@ previous_print(const struct options *o)
 	    || fplay_file_open(path, &file, &why) < 0)
 		return;
 	if (fplay_file_head(file)->end != CS_RECORD_STOPPED)
-		(void) printf("An earlier daemon did not end in order: see corosync-fplay "
-		    "--previous 1\n");
+		(void) printf("The previous run of the daemon did not exit cleanly: see "
+		    "corosync-fplay --previous 1\n");
 	(void) fplay_file_close(file);
 }
 
@@ -476,7 +432,7 @@ follow_once(struct replay *replay)
 
 		dead[i] = dead[i] && !fplay_is_alive(file);
 		if (dead[i] && !replay->ended[i])
-			end_print(file, false);
+			fplay_end_print(file, false);
 		replay->ended[i] = dead[i];
 	}
 	return fflush(stdout) == 0;
@@ -509,7 +465,7 @@ replay_run(struct replay *replay)
 	for (size_t i = 0; i < replay->merge.count; i++) {
 		fplay_file_say(replay->merge.source[i].file, stderr);
 		if (!o->json && ok)
-			end_print(replay->merge.source[i].file, o->path_count > 0);
+			fplay_end_print(replay->merge.source[i].file, o->path_count > 0);
 	}
 	if (!o->json && ok && fplay_is_alive(replay->merge.source[0].file))
 		previous_print(o);
@@ -519,7 +475,8 @@ replay_run(struct replay *replay)
 		ok = printf("Finishing replay: records found [%llu]\n",
 		    (unsigned long long) replay->found) > 0 && fflush(stdout) == 0;
 	if (!ok && errno != EPIPE)
-		(void) fprintf(stderr, "corosync-fplay: cannot write: %s\n", strerror(errno));
+		(void) fprintf(stderr, "corosync-fplay: cannot write the output: %s\n",
+		    strerror(errno));
 	return ok ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
@@ -538,8 +495,7 @@ timeline_run(struct replay *replay)
 		return EXIT_FAILURE;
 	}
 	(void) fprintf(replay->options->explain ? stderr : stdout, "%s shows %llu records.  Open "
-	    "it "
-	    "in a browser.\n", path, (unsigned long long) count);
+	    "it in a browser.\n", path, (unsigned long long) count);
 	return EXIT_SUCCESS;
 }
 
@@ -553,7 +509,8 @@ story_run(struct replay *replay, struct options *o)
 	if (!times_take(o, (uint64_t) replay->story.end))
 		return EXIT_FAILURE;
 	if (o->explain && !fplay_explain(&replay->story, &o->select, o->json)) {
-		(void) fprintf(stderr, "corosync-fplay: cannot write: %s\n", strerror(errno));
+		(void) fprintf(stderr, "corosync-fplay: cannot write the output: %s\n",
+		    strerror(errno));
 		return EXIT_FAILURE;
 	}
 	for (size_t i = 0; o->timeline == nullptr && i < replay->merge.count; i++)

@@ -193,8 +193,8 @@ nodes_read(struct cluster *c, const char *path)
 
 	if (why != nullptr)
 		return why;
-	return c->count > NODES_MAX ? "it has too many nodes"
-	    : c->count == 0 ? "it has none" : nullptr;
+	return c->count > NODES_MAX ? "that file lists too many nodes"
+	    : c->count == 0 ? "that file lists no nodes" : nullptr;
 }
 
 /* --- fetching -------------------------------------------------------------------------------- */
@@ -208,8 +208,8 @@ node_say(const struct node *node, const char *what, const char *why)
 	fplay_put_plain(&out, node->label);
 	fplay_put_text(&out, what);
 	fplay_put_plain(&out, why);
-	(void) fprintf(stderr, "corosync-fplay: going on without %.*s\n", (int) (out.at - buffer),
-	    buffer);
+	(void) fprintf(stderr, "corosync-fplay: continuing without the records of %.*s\n",
+	    (int) (out.at - buffer), buffer);
 }
 
 /* Starts a program that sends the records of the node.  0, or -errno. */
@@ -305,7 +305,7 @@ node_look(struct fplay_merge *merge, const struct cluster *c, struct node *node,
 			return true;
 		(void) kill(node->pid, SIGKILL);
 		(void) waitpid(node->pid, &status, 0);
-		node_say(node, ": it has not answered in time; --wait allows more", "");
+		node_say(node, ": it has not answered in time; --wait raises the limit", "");
 	} else if (WIFEXITED(status) && WEXITSTATUS(status) == SSH_FAILED && !late
 	    && ssh_start(c, node) == 0) {
 		return true;

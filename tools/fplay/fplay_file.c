@@ -113,13 +113,13 @@ head_take(struct fplay_file *file)
 	if (file->len == 0)
 		return "the file is empty";
 	if (file->len < sizeof *h)
-		return "the file is cut off in its head";
+		return "the file is truncated within its header";
 	memcpy(h, file->data, sizeof *h);
 	if (memcmp(h->magic, CS_RECORD_MAGIC, sizeof h->magic) != 0)
 		return "this is not a file of the flight recorder";
 	file->swapped = h->byte_order == bswap_32(CS_RECORD_ORDER);
 	if (!file->swapped && h->byte_order != CS_RECORD_ORDER)
-		return "the head of the file is damaged (byte order)";
+		return "the header of the file is damaged (byte order)";
 	head_swap(file);
 	h->release[sizeof h->release - 1] = '\0';
 	h->host[sizeof h->host - 1] = '\0';
@@ -127,7 +127,7 @@ head_take(struct fplay_file *file)
 	if (h->head_bytes < sizeof *h || h->record_bytes < sizeof(struct cs_record)
 	    || h->site_bytes < sizeof(struct cs_record_site)
 	    || h->ring_bytes < sizeof(struct cs_record_ring))
-		return "the head of the file is damaged (sizes)";
+		return "the header of the file is damaged (sizes)";
 	return nullptr;
 }
 
@@ -550,16 +550,16 @@ fplay_file_say(const struct fplay_file *file, FILE *to)
 		cut = (h->file_bytes - file->len) / h->record_bytes;
 	if (h->version != CS_RECORD_VERSION)
 		fprintf(to, "%s: The file has format %" PRIu32 ", and this program knows format %u."
-		    " It shows what both have in common.\n", file->path, h->version,
+		    " Only the parts that it knows are shown.\n", file->path, h->version,
 		    CS_RECORD_VERSION);
 	if (file->swapped)
 		fprintf(to, "%s: The file comes from a machine with another byte order.\n",
 		    file->path);
 	if (file->missing_sites > 0 || file->ring_count < h->ring_count || cut > 0
 	    || file->len < h->file_bytes)
-		fprintf(to, "%s: The file is cut off or its head is damaged: it has %zu of %" PRIu64
-		    " bytes, and up to %" PRIu64 " records are missing.\n", file->path, file->len,
-		    h->file_bytes, cut);
+		fprintf(to, "%s: The file is truncated or its header is damaged: it has %zu of %"
+		    PRIu64 " bytes, and up to %" PRIu64 " records are missing.\n", file->path,
+		    file->len, h->file_bytes, cut);
 	if (damaged > 0)
 		fprintf(to, "%s: %" PRIu64 " record%s damaged and left out.\n", file->path,
 		    damaged, damaged == 1 ? " is" : "s are");

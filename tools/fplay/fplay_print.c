@@ -139,6 +139,22 @@ is_string(const struct field *field)
 	return field->kind_len == 1 && field->kind[0] == 's';
 }
 
+const char *
+fplay_phrase(const struct fplay_file *file, const char *list, size_t list_len, uint64_t value,
+    size_t *ret_len)
+{
+	static const char suffix[] = ".words";
+	char words[sizeof ((struct cs_record_site *) nullptr)->name];
+	const char *phrase = nullptr;
+
+	if (list_len + sizeof suffix <= sizeof words) {
+		memcpy(words, list, list_len);
+		memcpy(words + list_len, suffix, sizeof suffix);
+		phrase = fplay_file_name(file, words, strlen(words), value, ret_len);
+	}
+	return phrase != nullptr ? phrase : fplay_file_name(file, list, list_len, value, ret_len);
+}
+
 static void
 put_value(struct fplay_out *out, const struct fplay_event *event, const struct field *field,
     uint64_t value, bool json)
@@ -151,7 +167,7 @@ put_value(struct fplay_out *out, const struct fplay_event *event, const struct f
 	} else if (field->kind_len == 1) {
 		fplay_put_number(out, value, field->kind[0] == 'x' ? 16 : 10);
 	} else {
-		name = fplay_file_name(event->file, field->kind, field->kind_len, value, &len);
+		name = fplay_phrase(event->file, field->kind, field->kind_len, value, &len);
 		if (name == nullptr)
 			fplay_put_number(out, value, 10);
 		else

@@ -44,6 +44,9 @@ void fplay_members(const struct fplay_event *event, uint64_t number,
     struct fplay_members *ret_members);
 json_object *fplay_json_file(const struct fplay_file *file);
 
+/* As fplay_file_name(), but returns the words for a sentence if the record has such a list. */
+const char *fplay_phrase(const struct fplay_file *file, const char *list, size_t list_len,
+    uint64_t value, size_t *ret_len);
 /* "error", "debug" and so on. */
 const char *fplay_level_name(unsigned int level);
 /* Log lines have a subsystem and a level of their own. */

@@ -141,7 +141,7 @@ configuration_add(struct work *work, const char *path, const char *name)
 		char *secret = secret_find(line);
 
 		if (strlen(line) != (size_t) len) {
-			(void) fprintf(to, "# The rest is no plain text, and was left out.\n");
+			(void) fprintf(to, "# The remainder is not plain text, and was omitted.\n");
 			break;
 		}
 		if (secret != nullptr)
@@ -310,7 +310,7 @@ records_exist(const struct fplay_report *report)
 	for (size_t i = 0; i < report->path_count; i++)
 		if (access(report->path[i], R_OK) != 0) {
 			(void) fprintf(stderr, "corosync-fplay: cannot read the flight record %s: "
-			    "%s.  The archive is named with --report=FILE.\n", report->path[i],
+			    "%s.  To name the archive, use --report=FILE.\n", report->path[i],
 			    strerror(errno));
 			return false;
 		}
@@ -353,7 +353,7 @@ fplay_report_write(const struct fplay_report *report)
 		return EXIT_FAILURE;
 	}
 	(void) printf("%s has %zu flight record%s, %s, %s, versions and statistics.  It has no "
-	    "messages of programs.\n", archive, records, records == 1 ? "" : "s",
+	    "application messages.\n", archive, records, records == 1 ? "" : "s",
 	    log ? "the log" : "no log, because none was found", configuration
 	    ? "the configuration without secrets" : "no configuration, because it cannot be read");
 	return EXIT_SUCCESS;

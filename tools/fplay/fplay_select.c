@@ -177,7 +177,7 @@ fplay_words_check(const struct fplay_merge *merge, const char *list, bool subsys
 		size_t len = strcspn(list, ", ");
 
 		if (!word_known(merge, list, len, subsystems)) {
-			(void) fprintf(stderr, "corosync-fplay: no %s is named '%.*s'; there are: ",
+			(void) fprintf(stderr, "corosync-fplay: no %s is named '%.*s'; allowed: ",
 			    subsystems ? "subsystem" : "kind of event", (int) len, list);
 			words_print(merge->source[0].file, subsystems);
 			return false;

@@ -194,7 +194,7 @@ record_put(struct timeline *t, const struct fplay_event *event)
 
 /* The names of the numbers that the site's text shows: "ring_state":["IDLE", ... */
 static void
-names_add(json_object *kinds, const struct site *site)
+names_add(json_object *kinds, const struct site *site, bool as_phrases)
 {
 	const char *at = site->site->text, *name, *end;
 	size_t len;
@@ -208,6 +208,8 @@ names_add(json_object *kinds, const struct site *site)
 			continue;
 		names = json_add_named(kinds, at, kind_len, json_checked(json_object_new_array()));
 		for (uint64_t i = 1; name != nullptr; i++) {
+			if (as_phrases)
+				name = fplay_phrase(site->file, at, kind_len, i - 1, &len);
 			json_append(names, json_new_text(name, len));
 			name = fplay_file_name(site->file, at, kind_len, i, &len);
 		}
@@ -224,7 +226,8 @@ site_json(const struct site *site)
 	json_add_string(object, "subsystem", site->subsystem);
 	json_add_uint(object, "level", site->level);
 	json_add_string(object, "text", is_log ? "{line:s}" : site->site->text);
-	names_add(json_add_object(object, "names"), site);
+	names_add(json_add_object(object, "names"), site, /* as_phrases= */ false);
+	names_add(json_add_object(object, "phrases"), site, /* as_phrases= */ true);
 	return object;
 }
 

@@ -4,6 +4,7 @@ corosync_fplay_SOURCES =
 corosync_fplay_SOURCES += tools/fplay/fplay.c
 corosync_fplay_SOURCES += tools/fplay/fplay_cluster.c tools/fplay/fplay_cluster.h
 corosync_fplay_SOURCES += tools/fplay/fplay_crashes.c tools/fplay/fplay_crashes.h
+corosync_fplay_SOURCES += tools/fplay/fplay_end.c tools/fplay/fplay_end.h
 corosync_fplay_SOURCES += tools/fplay/fplay_fence.c tools/fplay/fplay_fence.h
 corosync_fplay_SOURCES += tools/fplay/fplay_file.c tools/fplay/fplay_file.h
 corosync_fplay_SOURCES += tools/fplay/fplay_find.c tools/fplay/fplay_find.h

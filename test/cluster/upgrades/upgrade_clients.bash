@@ -196,6 +196,6 @@ case_record()
 	node_start 1 new new
 	ok "the new daemon keeps that record" until_true 10 events_are_released "$pid" --previous 1
 	events_of new --explain > /dev/null
-	ok "the new corosync-fplay explains its end" said '"cause":"crash".*killed without notice'
+	ok "the new corosync-fplay explains its end" said '"cause":"crash".*killed abruptly'
 	node_stop KILL 1
 }

@@ -211,6 +211,8 @@ story_make(struct story *story, const struct fplay_merge *merge)
 	for (size_t i = 0; i < merge->count; i++)
 		if (is_copy(merge, i))
 			story->life[i].node = STORY_NOBODY;
+	if (!story->failed)
+		story_strangers_drop(story);
 	/* A fence has the time of the system clock of the node that has told it. */
 	for (const struct fplay_fence *f = merge->fence; story->fence_count < merge->fence_count;
 	    f++)

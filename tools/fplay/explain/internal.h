@@ -5,6 +5,8 @@
  */
 #ifndef TOOLS_FPLAY_STORY_INTERNAL_H
 #define TOOLS_FPLAY_STORY_INTERNAL_H
+#include <string.h>
+
 #include "tools/fplay/explain/story.h"
 
 #define SLACK_NS	(200 * MS)	/* between the times of two nodes for one event */
@@ -46,6 +48,12 @@ void story_name_add(struct story *story, const struct life *life, int64_t at, un
     const char *text);
 void story_halts(struct story *story);
 void story_gaps(struct story *story);
+void story_outages(struct story *story);
+void story_planned(struct story *story);
+/* The nodes that this life has seen removed for good.  NULL: any life. */
+struct nodes story_removed(const struct story *story, const struct life *life);
+/* Takes the node from each life that belongs to an earlier cluster of that machine alone. */
+void story_strangers_drop(struct story *story);
 /* Until when the records of that node have no gap, from this time on.  INT64_MAX: to their end. */
 int64_t story_horizon(const struct story *story, unsigned int node, int64_t from);
 /* The life of that node which started last before this time, or NULL. */
@@ -102,7 +110,25 @@ is_lower_limit(const struct incident *one, const struct incident *other)
 	    && one->fact->value < other->fact->value;
 }
 
-/* Nodes gave each other up. */
+static inline bool
+has_rule(const struct fact *fact, const char *name)
+{
+	return strcmp(fact->rule.name, name) == 0;
+}
+
+static inline bool
+is_about_file(const struct fact *fact)
+{
+	return has_rule(fact, "outdated") || has_rule(fact, "own-outdated");
+}
+
+static inline struct nodes
+away_nodes(const struct incident *one)
+{
+	return nodes_count(one->gone) > 0 ? one->gone : one->nodes;
+}
+
+/* Nodes have excluded each other. */
 static inline bool
 is_mutual(const struct incident *one)
 {

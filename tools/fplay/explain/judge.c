@@ -232,12 +232,6 @@ suspects_judge(struct story *story, struct fact *stall)
 	}
 }
 
-static struct nodes
-away_nodes(const struct incident *one)
-{
-	return nodes_count(one->gone) > 0 ? one->gone : one->nodes;
-}
-
 static bool
 side_lacks(struct nodes side, const struct fact *ring)
 {
@@ -505,6 +499,8 @@ story_judge(struct story *story)
 	story_fences(story);
 	story_witness(story);
 	story_gaps(story);
+	story_outages(story);
+	story_planned(story);
 	story_rules(story);
 	incidents_sort(story);
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # corosync-fplay --explain.  The timeline and some tests use the incidents without printing them.
 story_sources =
+story_sources += tools/fplay/explain/absence.c
 story_sources += tools/fplay/explain/cause.c
 story_sources += tools/fplay/explain/clock.c
 story_sources += tools/fplay/explain/effects.c
@@ -12,13 +13,17 @@ story_sources += tools/fplay/explain/internal.h
 story_sources += tools/fplay/explain/judge.c
 story_sources += tools/fplay/explain/lasting.c
 story_sources += tools/fplay/explain/old.c
+story_sources += tools/fplay/explain/planned.c
+story_sources += tools/fplay/explain/power.c
 story_sources += tools/fplay/explain/read.c
 story_sources += tools/fplay/explain/reader.h
+story_sources += tools/fplay/explain/rule_words.c
 story_sources += tools/fplay/explain/rules.c
 story_sources += tools/fplay/explain/runs.c
 story_sources += tools/fplay/explain/say.c
 story_sources += tools/fplay/explain/sick.c
 story_sources += tools/fplay/explain/story.h
+story_sources += tools/fplay/explain/strangers.c
 story_sources += tools/fplay/explain/summary.c
 story_sources += tools/fplay/explain/witness.c
 story_sources += tools/fplay/explain/words.c

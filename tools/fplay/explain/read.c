@@ -296,6 +296,12 @@ on_node_name(struct reader *r)
 	story_name_add(r->story, r->life, r->now, r->peer, r->event->text);
 }
 
+static void
+on_uptime(struct reader *r)
+{
+	fact_add(r, FACT_UPTIME, 0)->value = (uint64_t) value(r, 0);
+}
+
 /* --- paths and clients ----------------------------------------------------------------------- */
 
 static void
@@ -419,6 +425,7 @@ static const struct handler {
 	{ "direct", MARK_END, FACT_BRIDGED, .ago = 1 },
 	{ "sick", MARK_BEGIN, FACT_SICK, .ago = 1, .value = 2 },
 	{ "sick_ended", MARK_END, FACT_SICK, .ago = 1 },
+	{ "removed", MARK_WHOLE, FACT_REMOVED, .late = 0 }, { "uptime", .take = on_uptime },
 };
 
 static void
@@ -447,6 +454,7 @@ aside_take(struct reader *r, const char *name, int64_t at)
 
 	if (strcmp(name, "saved") == 0) {
 		life->previous = r->event->value[0];
+		(void) snprintf(life->boot, sizeof life->boot, "%s", r->event->text);
 	} else if (strcmp(name, "pause_cause") == 0) {
 		for (size_t i = life->first; i < r->story->fact_count; i++)
 			if (r->story->fact[i].kind == FACT_PAUSE

@@ -1,26 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Gives the recorded rules of exclusions and refusals to their incidents, and puts them into words.
- * Daemons up to 0.5.0 record no rules.
+ * Gives the recorded rules of exclusions and refusals to their incidents.  Daemons up to 0.5.0
+ * record no rules.
  */
-#include <string.h>
-
-#include "tools/fplay/explain/words.h"
-
-static bool
-has_rule(const struct fact *fact, const char *name)
-{
-	return strcmp(fact->rule.name, name) == 0;
-}
-
-static bool
-is_about_file(const struct fact *fact)
-{
-	return has_rule(fact, "outdated") || has_rule(fact, "own-outdated");
-}
-
-/* --- incidents ------------------------------------------------------------------------------- */
+#include "tools/fplay/explain/internal.h"
 
 /* The latest incident that has taken the peer out of the ring of the recording node, or NULL. */
 static struct incident *
@@ -109,84 +93,4 @@ story_rules(struct story *story)
 		if (is_about_file(fact) || (fact->incident == nullptr && has_rule(fact, "latency")))
 			fact->incident = refusal_incident(story, fact);
 	}
-}
-
-/* --- words ----------------------------------------------------------------------------------- */
-
-void
-say_refused(struct words *w)
-{
-	say(w, "$N could not join for $T, because $s.", is_about_file(w->one->fact)
-	    ? "its configuration was outdated" : "its round trip was too long");
-}
-
-static void
-say_evidence(struct words *w, const struct fact *fact)
-{
-	const struct rule *rule = &fact->rule;
-
-	say(w, " (");
-	if (rule->lasted != 0)
-		say(w, "for $t, ", rule->lasted);
-	if (rule->limit != 0)
-		say(w, fact->kind == FACT_REFUSED ? "$t remained, " : "limit $t, ", rule->limit);
-	if (rule->version != 0)
-		say(w, has_rule(fact, "outdated") ? "its config_version was $u, "
-		    : "config_version $u was needed, ", rule->version);
-	say(w, "round trip $t, $u % of the probes lost", rule->round_trip, rule->loss_percent);
-	if (rule->observer != STORY_NOBODY && has_rule(fact, "unheard"))
-		say(w, ", the member was $n", nodes_of(rule->observer));
-	else if (rule->observer != STORY_NOBODY && fact->kind == FACT_EXCLUDED)
-		say(w, ", found by $n", nodes_of(rule->observer));
-	say(w, ")");
-}
-
-static bool
-is_told(const struct words *w, const struct fact *fact, struct nodes ignored)
-{
-	return (fact->kind == FACT_EXCLUDED || fact->kind == FACT_REFUSED)
-	    && fact->incident == w->one && !nodes_has(&ignored, fact->life->node);
-}
-
-/* All nodes that have applied the rule of `first` share one sentence. */
-static void
-say_rule(struct words *w, const struct fact *first, struct nodes ignored)
-{
-	struct nodes judges = { {} }, peers = { {} };
-	const struct fact *best = first;
-
-	FACTS_EACH(fact, w->story) {
-		if (!is_told(w, fact, ignored) || fact->kind != first->kind
-		    || !has_rule(fact, first->rule.name))
-			continue;
-		if (fact < first)
-			return;
-		nodes_add(&judges, fact->life->node);
-		nodes_add(&peers, fact->peer);
-		/* A node that has adopted a verdict does not know how long the fault lasted. */
-		if (best->rule.lasted == 0 && fact->rule.lasted != 0)
-			best = fact;
-	}
-	say(w, first->kind == FACT_EXCLUDED ? " $n excluded $n by the rule $s"
-	    : " $n kept $n out by the rule $s", judges, peers, first->rule.name);
-	if (nodes_count(peers) == 1 || best->rule.version != 0)
-		say_evidence(w, best);
-	say(w, ".");
-}
-
-/* A faulty node loses all others too.  Its own rules are told only if no other node has any. */
-void
-say_rules(struct words *w)
-{
-	struct nodes ignored = { {} };
-
-	/* The paragraph already says that the daemon has ended. */
-	if (w->one->cause == CAUSE_STOP || w->one->cause == CAUSE_CRASH)
-		return;
-	FACTS_EACH(fact, w->story)
-		if (is_told(w, fact, w->one->nodes))
-			ignored = w->one->nodes;
-	FACTS_EACH(fact, w->story)
-		if (is_told(w, fact, ignored))
-			say_rule(w, fact, ignored);
 }

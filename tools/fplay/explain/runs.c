@@ -335,7 +335,7 @@ story_gaps(struct story *story)
 	LIVES_EACH(life, story) {
 		struct incident *gap;
 
-		if (!ends_in_gap(life))
+		if (life->untold || !ends_in_gap(life))
 			continue;
 		gap = incident_add(story, CAUSE_GAP, life->end, later(life->end,
 		    life->next != nullptr ? life->next->from : story->end), life->node);

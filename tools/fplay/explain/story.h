@@ -6,6 +6,7 @@
  *	read.c		turns the events of each file into facts, with old.c
  *	lasting.c	begins and ends the facts that last
  *	clock.c		puts the facts of all nodes on one time axis
+ *	strangers.c	drops the runs of the cluster that a package has started
  *	runs.c		finds how each run ended, and the gaps between the records
  *	evidence.c	begins incidents with what a daemon knows itself
  *	halt.c		finds the pauses in which a clock stood still
@@ -14,8 +15,10 @@
  *	sick.c		makes one incident of all that a sick member has caused
  *	effects.c	gives the losses of quorum and the fences to their incidents
  *	witness.c	adds the faults of a witness, and what became of each half
+ *	power.c		finds the nodes that have lost power together
+ *	planned.c	finds the removals and reboots
  *	rules.c		adds the recorded rules of exclusions and refusals
- *	words.c		makes the sentences, with say.c, ends.c and fence_words.c
+ *	words.c		makes the sentences, with say.c, ends.c, absence.c and the *_words.c
  *	summary.c	makes JSON, and the lines behind the paragraphs
  */
 #ifndef TOOLS_FPLAY_STORY_H
@@ -49,6 +52,8 @@ enum fact_kind {
 	FACT_WITNESS,		/* value and detail: the numbers of its event; change: `after` */
 	FACT_ADDRESS,		/* the node lost `address`; detail: it has no other link */
 	FACT_EXCLUDED, FACT_REFUSED,	/* the node has applied `rule` to `peer` */
+	FACT_REMOVED,		/* `peer` was removed from the node list */
+	FACT_UPTIME,		/* value: for how long the daemon of `peer` has run */
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
 	FACT_LINK, FACT_UNHEARD,
@@ -124,6 +129,7 @@ struct life {
 	bool untold;			/* it is lost, and no other node can tell its end */
 	bool saves;			/* its version writes such a history */
 	bool skips;			/* runs between this one and `next` have no record */
+	bool is_stranger;		/* it belongs to another cluster */
 	bool watchdog;			/* that of the service manager ended it */
 	int64_t from, to;		/* the time for which it has evidence */
 	int64_t start, end;		/* `end` is after `to` if others have noticed the end */
@@ -136,6 +142,8 @@ struct life {
 	struct anchor { int64_t at, offset; } *anchor;
 	size_t anchor_count;
 	char stopped_by[96], result[32];	/* the second is from the service manager */
+	char boot[40];			/* the kernel's boot id; "": not recorded */
+	const struct incident *outage;	/* if it is untold */
 	struct fact hang;		/* a pause that has not ended */
 };
 
@@ -144,8 +152,12 @@ enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE,
 	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP, CAUSE_QUORUM, CAUSE_FENCE, CAUSE_WITNESS,
 	CAUSE_FRAMES, CAUSE_DISK, CAUSE_REFUSED };
 
+/* The occasion of a stop, a command or a gap. */
+enum occasion { OCCASION_NONE, OCCASION_REMOVAL, OCCASION_REBOOT, OCCASION_POWER };
+
 struct incident {
 	enum cause cause;
+	enum occasion occasion;
 	int64_t from, to;
 	bool open;			/* it has not ended in the records */
 	bool cut_short;			/* it may have lasted longer than the records show */
@@ -168,6 +180,7 @@ struct incident {
 	bool maybe_fence;		/* a fence ended later, and its beginning is not known */
 	bool told;			/* the others learned that the process was gone */
 	int64_t excluded_at, settled_at, back_at;	/* 0: never */
+	int64_t removed_at;		/* its absent nodes left the node list; 0: never */
 	int64_t stopped;		/* the longest of its stalls */
 	bool at_least;
 	struct incident *next;

@@ -14,7 +14,8 @@
 
 /* In the order of the daemon's list pause_reason. */
 static const struct { const char *name, *words; } reasons[] = {
-	{ "unknown", "" }, { "hypervisor", "the hypervisor" }, { "processes", "other processes" },
+	{ "unknown", "" }, { "hypervisor", "the hypervisor" },
+	{ "processes", "other processes that used the CPU" },
 	{ "cgroup-limit", "the CPU limit of its cgroup" },
 	{ "cgroup-freezer", "the freezer of its cgroup" }, { "paging", "paging" },
 	{ "signal", "a stop signal" }, { "suspension", "a suspension of the machine" },
@@ -55,8 +56,8 @@ say_reasons(struct words *w)
 			say(w, " $n $(|each )paused because of $s.", paused_nodes(w->story, one, i),
 			    reasons[i].words);
 	if (one->fact == &one->halt)
-		say(w, " Its clock stood still too, so a hypervisor or a suspension had halted the "
-		    "whole machine.");
+		say(w, " Its clock stood still too, so the whole machine was suspended, or "
+		    "frozen by its hypervisor.");
 	else if (found == 0 && one->cause == CAUSE_PAUSE && one->fact->life->saves)
 		say(w, " The records do not show why $(it|they) paused.");
 }
@@ -96,11 +97,11 @@ story_pauses_add(const struct story *story, const struct incident *one, struct s
 static void
 say_stalls(struct words *w, const struct story_pauses *stalls)
 {
-	say(w, stalls->count == 1 ? "$u short stall of unknown cause excluded no node: $T at $d."
-	    : "$u short stalls of unknown cause excluded no node. The longest was $T at $d.",
-	    stalls->count, w->one->from);
+	say(w, stalls->count == 1 ? "$u short stall of message delivery had no known cause and "
+	    "excluded no node: $T at $d." : "$u short stalls of message delivery had no known "
+	    "cause and excluded no node. The longest was $T at $d.", stalls->count, w->one->from);
 	if (nodes_count(stalls->nodes) > 0)
-		say(w, " $n $(was|were) not heard for a moment.", stalls->nodes);
+		say(w, " $n $(was|were) unresponsive for a moment.", stalls->nodes);
 	say(w, "\n");
 }
 
@@ -108,7 +109,7 @@ void
 story_pauses_text(const struct story *story, const struct story_pauses *pauses,
     struct fplay_out *out)
 {
-	struct words w = { story, pauses->longest, out, out->at };
+	struct words w = { story, pauses->longest, out, out->at, INT64_MIN };
 	unsigned int said = 0;
 
 	if (pauses->count == 0)
@@ -117,9 +118,9 @@ story_pauses_text(const struct story *story, const struct story_pauses *pauses,
 		say_stalls(&w, pauses);
 		return;
 	}
-	say(&w, pauses->count == 1 ? "$u pause of $n harmed nothing: $T at $d."
-	    : "$u pauses of $n harmed nothing. The longest was $T on $N at $d.", pauses->count,
-	    pauses->nodes, w.one->from);
+	say(&w, pauses->count == 1 ? "$u short pause of the daemon on $n did no harm: $T at $d."
+	    : "$u short pauses of the daemon on $n did no harm. The longest was $T on $N at $d.",
+	    pauses->count, pauses->nodes, w.one->from);
 	for (unsigned int i = 1; i < REASONS; i++)
 		if ((pauses->reasons >> i & 1) != 0)
 			say(&w, said++ == 0 ? " Known causes: $s" : ", $s", reasons[i].words);
@@ -136,6 +137,8 @@ is_minor(const struct story *story, const struct incident *one)
 		return false;
 	if (one->cause == CAUSE_GAP && !one->life->untold)
 		return true;
+	if (one->cause == CAUSE_GAP && nodes_count(one->nodes) > 1)
+		return false;
 	if (one->cause == CAUSE_GAP || one->cause == CAUSE_SILENCE)
 		INCIDENTS_EACH(other, story)
 			if (other != one && nodes_meet(one->nodes, other->gone)
@@ -147,14 +150,28 @@ is_minor(const struct story *story, const struct incident *one)
 	    || story_is_harmless(story, one);
 }
 
+/* The downtime after the end of a daemon lasts until its node is back or removed. */
+static int64_t
+end_time(const struct story *story, const struct incident *one)
+{
+	if (!is_ending(one))
+		return one->to;
+	if (one->removed_at != 0)
+		return one->removed_at;
+	if (one->back_at != 0)
+		return one->back_at;
+	return one->gap_at != 0 ? one->gap_at : story->end;
+}
+
 json_object *
 story_json(const struct story *story, const struct incident *one)
 {
+	static const char *const occasions[] = { [OCCASION_REMOVAL] = "removal",
+	    [OCCASION_REBOOT] = "reboot", [OCCASION_POWER] = "power" };
 	char buffer[STORY_TEXT_BYTES];
 	struct fplay_out text = { buffer, buffer + sizeof buffer };
-	const bool ended = is_ending(one);
-	const int64_t to = !ended ? one->to : one->back_at != 0 ? one->back_at
-	    : one->gap_at != 0 ? one->gap_at : story->end;
+	const bool is_down = is_ending(one) && one->back_at == 0 && one->removed_at == 0;
+	const int64_t to = end_time(story, one);
 	const uint32_t found = reasons_find(story, one);
 	json_object *object = json_new_object(), *nodes;
 
@@ -162,8 +179,7 @@ story_json(const struct story *story, const struct incident *one)
 	json_add(object, "time", json_new_decimal("%lld.%09lld",
 	    (long long) (one->from / (1000 * MS)), llabs(one->from % (1000 * MS))));
 	json_add(object, "duration", json_new_decimal("%.6f", (double) (to - one->from) / 1e9));
-	json_add_bool(object, "ended",
-	    !one->open && !one->cut_short && (!ended || one->back_at != 0));
+	json_add_bool(object, "ended", !one->open && !one->cut_short && !is_down);
 	json_add(object, "delivery_stopped",
 	    json_new_decimal("%.6f", (double) story_stopped(story, one) / 1e9));
 	nodes = json_add_array(object, "nodes");
@@ -174,7 +190,9 @@ story_json(const struct story *story, const struct incident *one)
 	text.at = buffer;
 	story_text(story, one, &text);
 	json_add(object, "text", json_new_message(buffer, (size_t) (text.at - buffer)));
-	if (one->cause == CAUSE_PAUSE || found != 0)
+	if (one->occasion != OCCASION_NONE)
+		json_add_string(object, "reason", occasions[one->occasion]);
+	else if (one->cause == CAUSE_PAUSE || found != 0)
 		json_add_string(object, "reason", __builtin_popcount(found) > 1 ? "several"
 		    : reasons[found == 0 ? 0 : __builtin_ctz(found)].name);
 	json_add_bool(object, "minor", is_minor(story, one));
@@ -184,7 +202,8 @@ story_json(const struct story *story, const struct incident *one)
 void
 story_remarks(const struct story *story, struct fplay_out *out)
 {
-	struct words w = { story, &(struct incident) { .from = story->end }, out, out->at };
+	const struct incident last = { .from = story->end };
+	struct words w = { story, &last, out, out->at, INT64_MIN };
 	struct nodes missing = { {} }, seen = { {} }, aligned = { {} }, said = { {} };
 
 	LIVES_EACH(life, story) {
@@ -213,9 +232,11 @@ story_remarks(const struct story *story, struct fplay_out *out)
 
 		nodes_add(&missing, nodes_has(&seen, node) || is_former ? STORY_NOBODY : node);
 	}
+	missing = nodes_without(missing, story_removed(story, nullptr));
 	if (nodes_count(missing) > 0)
 		say(&w, "There is no record of $n.\n", missing);
 	if (nodes_count(seen) > 1 && !nodes_within(seen, aligned))
-		say(&w, "$n shared no ring with the others, so $(its|their) clock cannot be "
-		    "compared.\n", nodes_without(seen, aligned));
+		say(&w, "$n $(was|were) never in a ring with the others, so $(its|their) "
+		    "times could not be corrected for clock differences.\n",
+		    nodes_without(seen, aligned));
 }

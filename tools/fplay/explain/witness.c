@@ -26,9 +26,10 @@ static const struct { const char *text, *fault; } events[] = {
 	[WITNESS_WORKS] = { "witness: works", nullptr },
 	[WITNESS_HANGS] = { "witness: hangs", "the storage did not answer" },
 	[WITNESS_FAILS] = { "witness: fails", "the storage reported an error" },
-	[WITNESS_INVALID] = { "witness: invalid", "the storage had another or a damaged witness" },
+	[WITNESS_INVALID] = { "witness: invalid",
+	    "the witness data was damaged, or belonged to another cluster" },
 	[WITNESS_RESTORED] = { "witness: restored",
-	    "the storage had gone back in time, as after a restore" },
+	    "the storage had older data than before, as after a restore from a backup" },
 };
 
 /* The event is that of an engine or of a key.  The removal of a witness also ends its fault. */
@@ -165,7 +166,7 @@ say_fault(struct words *w, const struct fact *fault)
 void
 say_witness(struct words *w)
 {
-	say(w, "$N could not use the witness for $T.");
+	say(w, "$N could not use the witness (the tie-breaker on shared storage) for $T.");
 	for (enum witness_event kind = WITNESS_HANGS; kind <= WITNESS_RESTORED; kind++) {
 		const struct fact *first = nullptr;
 		struct nodes nodes = { {} };
@@ -225,14 +226,14 @@ say_refusal(struct words *w, struct nodes half, const struct claim *claim)
 	if (claim->brief
 	    || (no_heir == nullptr && !faulty && claim->event[WITNESS_GAVE_UP] == nullptr))
 		return false;
-	say(w, " $n did not get the vote of the witness, because ", half);
+	say(w, " $n did not get the tie-breaking vote of the witness, because ", half);
 	if (no_heir != nullptr)
-		say(w, no_heir->detail ? "the other half had won it or had stopped later."
-		    : "no ring of all nodes had used it yet.");
+		say(w, no_heir->detail ? "the other half of the cluster had claimed it last."
+		    : "the witness had not yet been used with all nodes present.");
 	else if (faulty)
 		say_fault(w, claim->fault);
 	else
-		say(w, "no claim had succeeded within witness_timeout.");
+		say(w, "no attempt to claim it succeeded within witness_timeout.");
 	return true;
 }
 
@@ -258,11 +259,11 @@ say_halves(struct words *w)
 			refused = nodes_or(refused, half);
 		if (claim.event[WITNESS_WON] == nullptr || nodes_within(half, won))
 			continue;
-		say(w, " $n won the vote of the witness after $t.", half,
+		say(w, " $n won the tie-breaking vote of the witness after $t.", half,
 		    claim.event[WITNESS_WON]->from - w->one->from);
 		won = nodes_or(won, half);
 	}
 	if (nodes_count(dropped) > 0)
-		say(w, " $n gave up the vote of the witness, because other nodes had claimed it "
-		    "since.", dropped);
+		say(w, " $n lost the tie-breaking vote of the witness, because other nodes had "
+		    "claimed it since.", dropped);
 }

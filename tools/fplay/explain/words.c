@@ -33,11 +33,11 @@ say_rings(struct words *w)
 			at = gone_at;
 		say(w, nodes_count(said) == 0 ? " After $t," : is_other_time ? "; after $t," : ";",
 		    at - w->one->from);
-		say(w, nodes_count(stall->change->after) == 1 ? " $n went on alone"
+		say(w, nodes_count(stall->change->after) == 1 ? " $n continued alone"
 		    : " $n formed a ring", stall->change->after);
 		said = nodes_or(said, stall->change->after);
 	}
-	say(w, nodes_count(said) > 0 ? "." : " The ring was divided.");
+	say(w, nodes_count(said) > 0 ? "." : " The cluster split into partitions.");
 }
 
 static void
@@ -45,7 +45,7 @@ say_pairs(struct words *w)
 {
 	unsigned int said = 0;
 
-	say(w, "Several paths were cut in one direction or both for about $T");
+	say(w, "Several network paths failed in one direction or both for about $T");
 	for (unsigned int node = 0; node < w->story->node_count; node++) {
 		struct nodes ends = { {} };
 
@@ -54,7 +54,8 @@ say_pairs(struct words *w)
 			    && (f->kind == FACT_BRIDGED || f->kind == FACT_UNHEARD))
 				nodes_add(&ends, (unsigned int) later(f->life->node, f->peer));
 		if (nodes_count(ends) > 0)
-			say(w, "$s of $n with $n", said++ ? ";" : ": those", nodes_of(node), ends);
+			say(w, "$s between $n on one end and $n on the other", said++ ? ";" : ":",
+			    nodes_of(node), ends);
 	}
 	say(w, ".");
 }
@@ -106,7 +107,7 @@ say_cut(struct words *w)
 		return;
 	if (one->fact != nullptr && story_life(w->story, one->fact->peer, one->from,
 	    one->fact->to - SKEW_NS) == nullptr)
-		say(w, " The records do not decide whether the other direction worked.");
+		say(w, " The records do not show whether the other direction worked.");
 	else
 		say(w, " The other direction worked.");
 }
@@ -118,12 +119,13 @@ say_dropped(struct words *w, struct nodes unrecorded, struct nodes silent)
 	const struct nodes heard = nodes_without(unrecorded, silent);
 
 	if (nodes_count(silent) > 0)
-		say(w, "$n fell silent. The records do not decide between $sa pause and a cut of "
-		    "the network.", silent, nodes_meet(w->one->gone, silent) ? "a dead machine, "
-		    : "");
+		say(w, "$n stopped responding. The records do not show whether the cause was $sa "
+		    "pause or a network outage.", silent, nodes_meet(w->one->gone, silent)
+		    ? "a dead machine, " : "");
 	if (nodes_count(heard) > 0)
-		say(w, "$s$n $(was|were) still heard, but dropped out of the ring. The records do "
-		    "not decide between a one-way cut, packet loss and a packet size limit.",
+		say(w, "$s$n dropped out of the ring, although $(its|their) packets still "
+		    "arrived. The records do not show whether the cause was a one-way network "
+		    "outage, packet loss or a packet size limit.",
 		    nodes_count(silent) > 0 ? " " : "", heard);
 }
 
@@ -131,30 +133,28 @@ static void
 say_undecided(struct words *w)
 {
 	const struct incident *one = w->one;
-	struct nodes unrecorded = { {} }, silent = one->unheard;
+	const struct nodes unrecorded = story_unrecorded_suspects(w->story, one);
+	struct nodes silent = one->unheard;
 	bool sums = true;
 
 	STALLS_EACH(stall, w->story, one) {
 		silent = nodes_or(silent, stall->change->silent);
 		sums &= stall->life->sums;
 	}
-	NODES_EACH(node, &one->suspects)
-		if (story_life(w->story, node, one->from, one->from + one->stopped / 2) == nullptr)
-			nodes_add(&unrecorded, node);
 	if (nodes_count(one->suspects) == 0) {
-		say(w, "No member was silent or left. The records do not decide why the ring was "
-		    "held up: packets may have been lost, or a machine was busy.");
+		say(w, "Message delivery stalled, although no member was unresponsive or left. The "
+		    "records do not show why: packets may have been lost, or a machine was busy.");
 	} else if (one->unaware) {
-		say(w, "$N $(was|were) not heard for $T, but noticed nothing. The records do not "
-		    "decide between a fault of the network and a halt of the whole machine. KVM "
-		    "halts a guest together with its clock.");
+		say(w, "$N $(was|were) unresponsive for $T, but recorded no problem. Either the "
+		    "network failed, or the whole machine was frozen together with its clock, as "
+		    "KVM does when it pauses a guest.");
 	} else if (nodes_count(unrecorded) == 0 && nodes_count(one->gone) == 0) {
-		say(w, "$n $(was|were) not heard for a moment. The records do not decide between "
-		    "lost packets and a busy machine.", one->suspects);
+		say(w, "$n $(was|were) unresponsive for a moment. The records do not show whether "
+		    "packets were lost or a machine was busy.", one->suspects);
 	} else if (nodes_count(unrecorded) == 0) {
-		say(w, "$n lost contact with other members, although all ran. The records do "
-		    "not decide which fault of the network it was$s.", one->nodes, sums ? ""
-		    : ", because their version does not record which nodes were heard");
+		say(w, "$n lost contact with other members, although all daemons were running. "
+		    "The records do not show which kind of network fault it was$s.", one->nodes,
+		    sums ? "" : ", because that old release does not record unresponsive nodes");
 	} else {
 		say_dropped(w, unrecorded, sums ? nodes_and(unrecorded, silent) : unrecorded);
 		NODES_EACH(node, &unrecorded)
@@ -170,9 +170,10 @@ say_held_up(struct words *w)
 
 	say(w, nodes_within(one->senders, one->nodes)
 	    ? "$(|One of )$N$(|, or the path between them,)" : "$N");
-	say(w, one->blamed ? " held up the ring for about $t" : " held up the ring for about $T",
+	say(w, nodes_within(one->senders, one->nodes) ? " was" : " $(was|were)");
+	say(w, one->blamed ? " degraded for about $t" : " degraded for about $T",
 	    one->excluded_at - one->from);
-	say(w, ": answers were lost or late.");
+	say(w, ": replies were lost or late, which can delay the messages of all nodes.");
 }
 
 static void
@@ -218,7 +219,7 @@ say_loss(struct words *w)
 	if (pause > 0)
 		say(w, " $n did not run for up to $t at a time.", paused, pause);
 	if (permille > 0)
-		say(w, " Up to $u % of the probes of a path were lost.", (permille + 5) / 10);
+		say(w, " The measured packet loss was up to $u %.", (permille + 5) / 10);
 	say_lossy_links(w);
 }
 
@@ -228,7 +229,7 @@ say_size(struct words *w)
 	const struct fact *fact = w->one->fact;
 
 	if (fact == nullptr)
-		say(w, "Frames were too large for a path. The records do not decide for which.");
+		say(w, "Packets were too large for a network path. The records do not show which.");
 	else
 		say(w, "Link $u $s $u bytes $P for about $T.", (uint64_t) fact->link, fact->detail
 		    ? "did not even carry packets of" : "carried only packets of up to",
@@ -238,14 +239,16 @@ say_size(struct words *w)
 static void
 say_key(struct words *w)
 {
-	static const char *const what[] = { "key", "cipher", "setting of crypto_cipher" };
+	static const char *const what[] = { "encryption key", "cipher", "crypto_cipher setting" };
 	const struct incident *one = w->one;
 	const struct nodes rest = nodes_without(nodes_or(one->senders, one->receivers), one->nodes);
 
 	if (one->fact->peer == STORY_NOBODY)
-		say(w, "$n got frames with another key. The log has their source.", one->receivers);
+		say(w, "$n received packets that were encrypted with another key. The log names "
+		    "their sender.", one->receivers);
 	else if (nodes_count(rest) > 0)
-		say(w, "$n had another $s than $n", one->nodes, what[one->fact->value % 3], rest);
+		say(w, "$n had a different $s than $n", one->nodes, what[one->fact->value % 3],
+		    rest);
 	else
 		say(w, "$n did not have the same $s", one->nodes, what[one->fact->value % 3]);
 	if (one->fact->peer != STORY_NOBODY)
@@ -257,9 +260,9 @@ say_slow(struct words *w)
 {
 	const struct incident *one = w->one;
 
-	say(w, "The client with pid $u on $N did not keep up with its events.", one->fact->value);
+	say(w, "The client with pid $u on $N read its events too slowly.", one->fact->value);
 	if (one->to - one->from >= SETTLE_NS)
-		say(w, " All nodes sent more slowly because of it for $t.", one->to - one->from);
+		say(w, " All nodes had to send more slowly for $t.", one->to - one->from);
 	if (one->fact->detail)
 		say(w, " The daemon disconnected it.");
 }
@@ -275,15 +278,25 @@ say_votes(struct words *w)
 {
 	const uint64_t votes = w->one->fact->value >> 32, needed = (uint32_t) w->one->fact->value;
 
-	say(w, "$N lost quorum at a time when no member left");
+	say(w, "$N lost quorum although no member had left");
 	if (story_device_lapsed(w->story, w->one->fact))
 		say(w, ", because its quorum device had stopped voting for it. corosync-qdevice "
 		    "logs why, for example that it has lost corosync-qnetd");
 	else if (votes < needed && !story_vote_dropped(w->story, w->one))
 		say(w, ", with $u of the $u votes that were needed. A quorum device had stopped "
 		    "voting, or the votes were changed", votes, needed);
-	say(w, w->one->open || w->one->cut_short ? ". The records end before quorum is back."
+	say(w, w->one->open || w->one->cut_short ? ". Quorum was not back when the records ended."
 	    : ". Quorum was back after $T.");
+}
+
+static void
+say_command(struct words *w)
+{
+	if (w->one->occasion == OCCASION_REMOVAL)
+		say(w, "$N $(was|were) removed from the cluster: a reload deleted $(it|them) from "
+		    "the node list.");
+	else
+		say(w, "A command made the nodes form a new ring.");
 }
 
 /* Each cause has a function or a fixed sentence, in which $u is the link. */
@@ -292,7 +305,7 @@ static const struct {
 	void (*say)(struct words *w);
 	const char *sentence;
 } causes[] = {
-	[CAUSE_UNDECIDED] = { "undecided", "Cause not decided", say_undecided, nullptr },
+	[CAUSE_UNDECIDED] = { "undecided", "Unknown cause", say_undecided, nullptr },
 	[CAUSE_START] = { "start", "Start", say_start, nullptr },
 	[CAUSE_STOP] = { "stop", "Stop", say_end, nullptr },
 	[CAUSE_CRASH] = { "crash", "Crash", say_end, nullptr },
@@ -305,19 +318,18 @@ static const struct {
 	[CAUSE_SLOW] = { "slow-client", "Slow client", say_slow, nullptr },
 	[CAUSE_LINK] = { "link", "Failed link", nullptr,
 	    "Link $u was down $P for about $T. The ring used another link." },
-	[CAUSE_COMMAND] = { "command", "New ring by command", nullptr,
-	    "A command had the ring formed anew." },
-	[CAUSE_SICK] = { "sick", "Sick member", say_loss, nullptr },
-	[CAUSE_SILENCE] = { "silence", "Fell silent", say_end, nullptr },
-	[CAUSE_GAP] = { "gap", "Gap in the records", say_gap, nullptr },
+	[CAUSE_COMMAND] = { "command", "New ring on request", say_command, nullptr },
+	[CAUSE_SICK] = { "sick", "Degraded node", say_loss, nullptr },
+	[CAUSE_SILENCE] = { "silence", "Machine down", say_end, nullptr },
+	[CAUSE_GAP] = { "gap", "Missing records", say_gap, nullptr },
 	[CAUSE_QUORUM] = { "quorum", "Loss of quorum", say_votes, nullptr },
 	[CAUSE_FENCE] = { "fence", "Fence", nullptr, "" },
 	[CAUSE_WITNESS] = { "witness", "Failed witness", say_witness, nullptr },
 	[CAUSE_FRAMES] = { "frames", "Missing frames", nullptr,
-	    "$N answered probes, but other frames between $(it|them) and the ring were lost." },
-	[CAUSE_DISK] = { "disk", "Late disk", nullptr,
-	    "$N could not store the number of the next ring in time." },
-	[CAUSE_REFUSED] = { "refused", "Refused node", say_refused, nullptr },
+	    "$N answered test packets, but other packets to or from $(it|them) were lost." },
+	[CAUSE_DISK] = { "disk", "Slow disk", nullptr,
+	    "$N could not write the id of the next ring to disk in time." },
+	[CAUSE_REFUSED] = { "refused", "Join refused", say_refused, nullptr },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -386,8 +398,9 @@ say_losses(struct words *w, struct nodes named)
 				nodes_add(&nodes, f->life->node);
 				said[f->life->node] = f;
 			}
-		say(w, lasts ? " $n lost quorum after $t." : " $n lost quorum after $t, and had it "
-		    "again $t later.", nodes, loss->from - w->one->from, loss->to - loss->from);
+		say(w, lasts ? " $n lost quorum after $t." : " $n lost quorum after $t, and "
+		    "regained it $t later.", nodes, loss->from - w->one->from,
+		    loss->to - loss->from);
 	}
 }
 
@@ -402,10 +415,10 @@ say_exclusion(struct words *w, struct quorums q)
 	if (!plain && one->fact == nullptr) {
 		say_rings(w);
 	} else if (!plain) {
-		say(w, " The ring was divided.");
+		say(w, " The cluster split into partitions.");
 	} else {
-		say(w, one->cause == CAUSE_STOP ? " The others went on without $(it|them)"
-		    : " The others excluded $(it|them) after $t", one->excluded_at - one->from);
+		say(w, one->cause == CAUSE_STOP ? " The others continued without $N"
+		    : " The others excluded $N after $t", one->excluded_at - one->from);
 		if (nodes_within(one->observers, q.kept) || nodes_within(one->observers, q.lost)) {
 			say(w, nodes_count(q.kept) > 0 ? " and kept quorum." : " and lost quorum.");
 			return;
@@ -461,46 +474,51 @@ say_delivery(struct words *w)
 	const struct relief relief = relief_find(w->story, one);
 
 	if (nodes_count(relief.bridges) > 0)
-		say(w, " $n passed the packets on.", relief.bridges);
+		say(w, " $n relayed the packets.", relief.bridges);
 	if (nodes_count(relief.bypassed) > 0)
 		say(w, relief.stopped < STOP_NS
-		    ? " The token bypassed $n, so the others went on delivering."
+		    ? " The token bypassed $n, so the others kept delivering messages."
 		    : " The token bypassed $n, but delivery on the others stopped for $t.",
 		    relief.bypassed, relief.stopped);
 	else if (one->stopped > 0)
-		say(w, " Delivery stopped for $s$t.", one->at_least ? "at least " : "",
+		say(w, " Message delivery stopped for $s$t.", one->at_least ? "at least " : "",
 		    relief.stopped);
 	else if (one->fact != nullptr && one->fact->kind > FACT_KEY && one->fact->life->sums
 	    && !one->parted)
-		say(w, " No stop of delivery was recorded.");
+		say(w, " No interruption of message delivery was recorded.");
 	if (nodes_count(relief.bypassed) == 0 && relief.stopped_there < relief.stopped + SLACK_NS)
 		return;
 	if (relief.stopped_there >= STOP_NS && one->cause != CAUSE_PAUSE)
-		say(w, " On $n, delivery stopped for $t.", relief.aside, relief.stopped_there);
+		say(w, " On $n, message delivery stopped for $t.", relief.aside,
+		    relief.stopped_there);
 }
 
 void
 story_text(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
-	struct words w = { story, one, out, out->at };
-	const bool ended = is_ending(one) || one->life != nullptr;
+	struct words w = { story, one, out, out->at, INT64_MIN };
+	const bool ended = is_ending(one) || one->life != nullptr || one->removed_at != 0;
 	const bool away = nodes_count(one->gone) > 0;
 	const struct quorums q = away ? quorums_find(story, one) : (struct quorums) {};
 
 	if (one->by_fence)
-		say(&w, "$N fell silent because of a fence.");
+		say(&w, "$N stopped responding because it was fenced.");
 	else if (causes[one->cause].say != nullptr)
 		causes[one->cause].say(&w);
 	else
 		say(&w, causes[one->cause].sentence, (uint64_t) (one->fact ? one->fact->link : 0));
+	if (one->by_fence)
+		say_fences(&w, one->excluded_at);
+	if (one->cause != CAUSE_PAUSE)
+		say_reasons(&w);
 	if (away)
 		say_exclusion(&w, q);
 	else if (one->parted)
-		say(&w, " The ring $(went on without it|was divided) meanwhile.");
+		say(&w, " In that time, $(the others excluded it|the cluster split).");
 	else if (one->cause == CAUSE_PAUSE && one->inferred)
-		say(&w, " The others went on without $(it|them).");
+		say(&w, " The others continued without $N.");
 	else if (one->cause == CAUSE_PAUSE && !one->open && !ended)
-		say(&w, " $(It|They) stayed in the ring.");
+		say(&w, " $N stayed in the ring.");
 	else if (!ended && one->cause != CAUSE_START && one->cause != CAUSE_KEY
 	    && one->cause != CAUSE_PAUSE && one->cause < CAUSE_QUORUM)
 		say(&w, one->fact != nullptr ? " No member was excluded because of it."
@@ -509,19 +527,8 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		say_losses(&w, q.lost);
 	say_halves(&w);
 	say_delivery(&w);
-	if (one->back_at != 0)
-		say(&w, one->cause == CAUSE_SILENCE ? " After a new start, it was back after $t."
-		    : ended ? " It ran again and was back after $t." : is_mutual(one)
-		    ? " The rings merged after $t." : " $(It was|They were) back after $t.",
-		    one->back_at - one->from);
-	else if (one->gap_at != 0)
-		say(&w, " A gap in the records hides when $(it was|they were) back.");
-	else if (away)
-		say(&w, is_mutual(one) ? " The records end before the rings merge."
-		    : " The records end before $(it is|they are) back.");
-	say_reasons(&w);
-	say_fences(&w);
 	say_rules(&w);
+	say_aftermath(&w);
 }
 
 static enum cause
@@ -536,6 +543,10 @@ static const char fenced_title[] = "Unreachable and fenced";
 static const char *
 title_find(const struct story *story, const struct incident *one)
 {
+	if (one->occasion == OCCASION_POWER)
+		return outage_title(story, one);
+	if (one->occasion != OCCASION_NONE)
+		return one->occasion == OCCASION_REMOVAL ? "Removal" : "Reboot";
 	if (is_cut_by_address(story, one))
 		return "Lost address";
 	if (cause_shown(one) != CAUSE_UNDECIDED || !one->unreachable)
@@ -546,7 +557,7 @@ title_find(const struct story *story, const struct incident *one)
 void
 story_title(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
-	struct words w = { story, one, out, out->at };
+	struct words w = { story, one, out, out->at, INT64_MIN };
 	const char *title = title_find(story, one);
 	const struct nodes fenced = story_fenced(story, one);
 	const bool names_fence = (cause_shown(one) == CAUSE_FENCE || title == fenced_title)

@@ -14,6 +14,7 @@ struct words {
 	const struct incident *one;
 	struct fplay_out *out;
 	const char *start;
+	int64_t fences_told;		/* those before this time are told */
 };
 
 /* $n: struct nodes; $t: int64_t, a duration; $d: int64_t, a date and time; $u: uint64_t; $s: text.
@@ -23,7 +24,11 @@ void say(struct words *w, const char *format, ...);
 void say_end(struct words *w);
 void say_pause(struct words *w);
 void say_gap(struct words *w);
-void say_fences(struct words *w);
+void say_skipped_runs(struct words *w, const struct life *life);
+void say_outage(struct words *w);
+const char *outage_title(const struct story *story, const struct incident *one);
+/* Tells the remaining fences before this time. */
+void say_fences(struct words *w, int64_t until);
 void say_witness(struct words *w);
 void say_refused(struct words *w);
 /* Names the recorded rules of the incident, with their evidence. */
@@ -32,6 +37,10 @@ void say_rules(struct words *w);
 void say_halves(struct words *w);
 /* What is known of a node that has no record of the incident. */
 void say_unrecorded(struct words *w, unsigned int node);
+/* The suspects of an undecided incident that have no record of it. */
+struct nodes story_unrecorded_suspects(const struct story *story, const struct incident *one);
+/* Tells the fences and the end of the absence in the order of their times. */
+void say_aftermath(struct words *w);
 /* Why the nodes of the incident paused. */
 void say_reasons(struct words *w);
 const char *story_cause_name(const struct incident *one);

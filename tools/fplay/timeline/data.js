@@ -138,8 +138,7 @@ function valueText(site, field, value) {
 		return value.toString(16);
 	if (field.kind === "t")
 		return duration(Number(value));
-	const names = site.names[field.kind];
-	return String(names && names[value] !== undefined ? names[value] : value);
+	return String(site.phrases[field.kind]?.[value] ?? value);
 }
 
 /* The sentence of a record, and the values that are not in it. */
@@ -158,7 +157,7 @@ function recordText(index) {
 function nameOf(index, name) {
 	const site = sites[records.site[index]];
 	const field = site.fields.find((one) => one.name === name);
-	return field ? valueText(site, field, valuesOf(index)[name]) : "";
+	return site.names[field?.kind]?.[valuesOf(index)[name]] ?? "";
 }
 
 /* The first record at or after this time. */

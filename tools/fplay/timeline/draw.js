@@ -107,7 +107,7 @@ function ringPieces(lane) {
 			return { ...state, texts: [state.name], colour: state.name };
 		const ids = membersAt(lane, state.to);
 		if (ids === null)
-			return { ...state, texts: ["The change that formed this ring is not on this page", "not known"],
+			return { ...state, texts: ["The members of this ring are not in the selected records", "not known"],
 				colour: "IDLE" };
 		const members = ids.length === 1 ? "1 member" : `${ids.length} members`;
 		return { ...state, texts: [`${members}: ${ids.join(" ")}`, ids.join(" ")],
@@ -288,7 +288,7 @@ function trafficMissing(c, lane, top, x) {
 		const end = file.traffic < 0 ? -1 : records.time[file.traffic];
 		const left = Math.max(GUTTER, file.first < 0 ? 0 : x(records.time[file.first]));
 		if (end - records.time[file.first] > 1e9)
-			textFits(c, "The traffic of this time was overwritten", left,
+			textFits(c, "The token events of this period were overwritten", left,
 				top + (ROWS.tokens + ROWS.bottom) / 2, x(Math.min(end, view.to)) - left, colours.faint);
 	}
 }
@@ -361,7 +361,7 @@ function laneDraw(c, lane, top, x, width) {
 	tokensDraw(c, lane, top, x, width);
 	ringDraw(c, lane, top, x);
 	barsDraw(c, lane.stall, top, x, colours.error, (t) => `Delivery stopped for ${seconds(t)}`);
-	barsDraw(c, lane.syncs, top, x, colours.sync, (t) => `Synchronisation for ${duration(t)}`);
+	barsDraw(c, lane.syncs, top, x, colours.sync, (t) => `Service synchronisation for ${duration(t)}`);
 	linksDraw(c, lane, top, x);
 	marksDraw(c, lane, top, x);
 	c.restore();
@@ -425,7 +425,7 @@ function overviewDraw(canvas) {
 	c.textAlign = "left";
 	c.font = `11px ${colours.font}`;
 	c.fillStyle = colours.muted;
-	c.fillText("Whole time", 14, height / 2);
+	c.fillText("All records", 14, height / 2);
 	const left = x(view.from), right = Math.max(left + 2, x(view.to));
 	c.fillStyle = colours.hatch;
 	c.fillRect(GUTTER, 0, left - GUTTER, height);

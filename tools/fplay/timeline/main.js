@@ -78,7 +78,7 @@ function changeButton(change, i) {
 	for (const { ids, colour } of ringsAt(time))
 		rings.append(cell(`ring ${colour}`, ids.join(" ")));
 	button.append(cell("time", clock(change.from, 3)), cell("took", change.delivery_stopped > 0
-		? `delivery stopped ${seconds(change.delivery_stopped * 1e9)}` : "no stop recorded"),
+		? `delivery stopped ${seconds(change.delivery_stopped * 1e9)}` : "no interruption recorded"),
 	cell("title", change.title), cell("story", change.text), rings);
 	button.className = change.minor || change.cause === "stop" ? "" : "failure";
 	button.addEventListener("click", () => changeShow(i));

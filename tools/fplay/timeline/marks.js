@@ -167,7 +167,7 @@ function handlerOf(site) {
 	return site.event === "log" && site.level > WARNING ? undefined : handlers[site.event];
 }
 
-const ENDS = { stop: "stopped", crash: "ended without notice", silence: "fell silent",
+const ENDS = { stop: "stopped", crash: "killed", silence: "machine down",
 	gap: "no record" };
 
 /* How the daemon of a file ended, in words. */
@@ -175,7 +175,7 @@ function endText(file) {
 	if (file.end === "crashed")
 		return `crashed with signal ${file.end_value}`;
 	if (file.end === "stopped" && file.end_value)
-		return `ended with status ${file.end_value}`;
+		return `exited with status ${file.end_value}`;
 	return ENDS[file.downtime.cause];
 }
 
@@ -196,7 +196,7 @@ function endMarkAdd(file) {
 	const { cause, from } = file.downtime;
 	if (cause !== "gap")
 		file.lane.marks.push({ kind: cause === "stop" ? "stopped" : "ended", time: from,
-			index: file.last, text: `Node ${file.node} ${endText(file)}`
+			index: file.last, text: `Node ${file.node}: ${endText(file)}`
 				+ (file.doing ? ` in ${file.doing}` : "") });
 }
 

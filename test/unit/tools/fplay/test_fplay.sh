@@ -37,14 +37,14 @@ check "a time of another zone" play --since "$(date -d '1 minute ago' +%Y-%m-%dT
 	"$dir/small"
 check "is understood" has 'records found \[0\]'
 check "a kind of events that does not exist is refused" eval '! play -e tokens "$dir/small"'
-check "with the ones that exist" grep -q "named 'tokens'; there are: .* token " "$dir/err"
+check "with the ones that exist" grep -q "named 'tokens'; allowed: .* token " "$dir/err"
 play -s TOTAM "$dir/small"
-check "a subsystem that does not exist is named" grep -q "'TOTAM'; there are: .*TOTEM" "$dir/err"
+check "a subsystem that does not exist is named" grep -q "'TOTAM'; allowed: .*TOTEM" "$dir/err"
 check "two files" play -e log "$dir/small" "$dir/small"
 check "are shown on one axis with nodes" lines 'time=.* node=\[1\]' 10
 head -c 200000 "$dir/small" > "$dir/cut"
 check "a file that is cut off" play "$dir/cut"
-check "is named" grep -q "cut: The file is cut off" "$dir/err"
+check "is named" grep -q "cut: The file is truncated" "$dir/err"
 test/unit/tools/fplay/timeline/timeline_records 1 6600 "$dir/states" || exit 1
 sed 's/OPERATIONAL/OPERATI\x88NAL/' "$dir/states" > "$dir/damaged"
 check "JSON with a damaged name" play --json --event state "$dir/damaged"
@@ -55,7 +55,7 @@ check "a report of a record that does not exist is refused" eval \
     '! play --report="$dir/archive" "$dir/none"'
 check "with its name" grep -q "record $dir/none: No such file" "$dir/err"
 check "an earlier life that was not kept is refused" eval '! play --instance none --previous 7'
-check "with the reason" grep -q 'fewer records of earlier lives' "$dir/err"
+check "with the reason" grep -q 'Not that many earlier runs' "$dir/err"
 mkdir "$dir/run" "$dir/state"
 printf 'system {\n\trun_dir: %s\n}\n' "$dir/run" > "$dir/corosync.conf"
 printf 'system {\n\tstate_dir: %s\n}\n' "$dir/state" > "$dir/run/corosync.conf.used"
@@ -96,7 +96,7 @@ printf '\nlogging { logfile: %s }\n' "$dir/log" >> "$dir/corosync.conf"
 check "the report has the log file of a section on one line" eval 'play --report="$dir/all.tgz" &&
     tar -xOzf "$dir/all.tgz" --wildcards "*/log.txt" | grep -q "a line of the log"'
 check "a wrong time is refused" eval '! play --since yesterday "$dir/small"'
-check "with examples" grep -q "is no time; allowed" "$dir/err"
+check "with examples" grep -q "is not a time; allowed" "$dir/err"
 play "$dir/small"
 cat "$dir/err" > /dev/null
 "$fplay" "$dir/small" 2> "$dir/err" | head -n 1 > /dev/null

@@ -27,14 +27,14 @@ check "the causes are wrong" test "$(cut -d '"' -f 4 "$dir/explained" | xargs)" 
     "start loss link partition pause crash"
 ./corosync-fplay --explain --node 2 "$dir"/*.record > "$dir/out"
 check "a name does not stay text" \
-    grep -q '^1 pause of </script><i>two\\x1B harmed nothing: 0.5 s' "$dir/out"
+    grep -q '^1 short pause of the daemon on </script><i>two\\x1B did no harm: 0.5 s' "$dir/out"
 rm -f "$dir"/node[234].record
 for i in 1 2 3; do
 	test/unit/tools/fplay/timeline/timeline_records $i ends "$dir/end$i" || exit 99
 done
 ./corosync-fplay --explain "$dir"/end? > "$dir/out"
 check "a daemon that has ended counts as back" \
-    grep -q '^Node 3 crashed .* The records end before it is back' "$dir/out"
+    grep -q '^Node 3 crashed .* was not back when the records ended' "$dir/out"
 rm -f "$dir"/end?
 
 # Text of users is only in base64 and in escaped strings, and nothing comes from elsewhere.

@@ -100,7 +100,7 @@ async function marks(page) {
 	await divided.click();
 	await counted(page);
 	check("the change leads to its record",
-		(await page.textContent(".row[aria-selected=true]")).includes("excluded from the next"));
+		(await page.textContent(".row[aria-selected=true]")).includes("ring: unresponsive"));
 	await picture(page, `change-${await page.evaluate(() => document.documentElement.dataset.theme)}`);
 	await page.evaluate(() => viewSet(records.time[view.selected] - 1e6,
 		records.time[view.selected] + 2e6));
