@@ -2,9 +2,9 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Each file of the flight recorder begins with a copy of this table.  Programs know the names of
- * the events and values, so these keep their meaning.  In a sentence, corosync-fplay replaces a
- * name from a list by its phrase in fplay_print.c.  Some sentences are those of the 1.x
- * generation, which administrators and scripts know.
+ * the events and values, so these keep their meaning.  Where the names of a list would puzzle an
+ * administrator, a second list "NAME.words" has the words for the sentences.  Some sentences are
+ * those of the 1.x generation, which administrators and scripts know.
  */
 #include <syslog.h>
 
@@ -206,4 +206,27 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "Node {node} was removed from the node list"),
 	[SITE_UPTIME] = EVENT("uptime", "TOTEM", LOG_DEBUG,
 	    "Node {node} has joined, and its daemon has been running for {time:t}"),
+
+	[SITE_CAUSE_WORDS] = NAMES("cause.words", "no cause|daemon start|token lost|port closed|"
+	    "unresponsive|clean stop|daemon restarted|a member formed a ring without this node|"
+	    "a member began a change|a node or partition can join|this daemon was paused|"
+	    "new membership not confirmed|membership agreed|membership confirmed|"
+	    "messages recovered|failed to receive|unreachable for another member|"
+	    "requested by a command|frame too large for a path|heavy packet loss|degraded"),
+	[SITE_DROP_WORDS] = NAMES("drop.words", "too short|another protocol|another version|"
+	    "another cluster|unknown type|malformed|this node sent it itself|duplicate node id|"
+	    "unknown node|another ring|outdated|duplicate|its sequence number is too far ahead|"
+	    "not expected in the current ring state|wrong checksum"),
+	[SITE_TIMER_WORDS] = NAMES("timer.words", "applying a changed node list|token loss|"
+	    "token retransmission|token hold|token request|join|commit|commit limit|"
+	    "failure detection|searching for other nodes|probing the network paths|a late token|"
+	    "the vote on skipping an unresponsive member|requesting missed frames|"
+	    "searching for relay nodes|probing degraded members"),
+	[SITE_STANDING_WORDS] = NAMES("standing_name.words", "healthy|slow|degraded"),
+	[SITE_GRADE_WORDS] = NAMES("grade.words", "replies promptly|replies late|"
+	    "loses some packets|does not reply|has heavy packet loss"),
+	[SITE_STANDING_REASON_WORDS] = NAMES("standing_reason.words", "its replies show that|"
+	    "message delivery has resumed|the token circulates again|it has just joined|"
+	    "its latency has just risen|this node may be the faulty one|"
+	    "a member runs an earlier release|it has restarted|it returns from an exclusion"),
 };
