@@ -175,7 +175,7 @@ force_foreign_cib()
 	cib | sed 's/ epoch="1"/ epoch="900"/; s/id="place"/id="other"/' \
 	    > "$work/n4/disk/var/lib/pacemaker/cib/cib.xml"
 	in_machine 4 chown -R hacluster:haclient /var/lib/pacemaker &&
-		override_wholly foreign-cib "configuration of Pacemaker" add n4 &&
+		override_wholly foreign-cib "Pacemaker configuration" add n4 &&
 		in_machine 4 systemctl start pacemaker &&
 		comes slowly status_has 1 resource id=other
 }
