@@ -232,6 +232,7 @@ class Simulated(Cluster):
                       has_witness=self.own.has_witness)
         return Picture(rules, "", {
             n: Machine(host.name, rules, is_member=host.active, manages=host.manages,
+                       is_standby=host.active and not host.manages,
                        device_votes=self.own.has_device, is_able=self.own.has_witness)
             for n, host in world.hosts.items()}, has_resources=True)
 
@@ -293,14 +294,16 @@ class Command(Case):
         self.end_check([])
 
     def test_each_interruption_is_continued(self) -> None:
-        for words, order, kinds in (([], [3, 2, 1], (Killed, KeyboardInterrupt)),
-                                    (["n2"], [2], (Killed,))):
-            self.world = World(3)
+        device = {"quorum.device.net.host": "n9"}
+        for shape, words, order, kind in (((3,), [], [3, 2, 1], KeyboardInterrupt),
+                                          ((2, device), [], [2, 1], Killed),
+                                          ((3,), ["n2", "n3"], [3, 2], Killed)):
+            self.world = World(*shape)
             self.reboot(*words)
-            for interruption in itertools.product(range(1, self.world.requests + 1), kinds):
-                with self.subTest(words=words, interruption=interruption):
-                    self.world = World(3)
-                    self.world.interruption = interruption
+            for request in range(1, self.world.requests + 1):
+                with self.subTest(order=order, request=request):
+                    self.world = World(*shape)
+                    self.world.interruption = request, kind
                     self.assertRegex(self.reboot(*words), "^failed")
                     self.assertNotRegex(self.reboot(*words), "^failed")
                     self.end_check(order)

@@ -25,7 +25,7 @@ def steps_roll(plan: Plan, steps: list[Step], order: Callable[[Step], tuple[int,
                prepare: Callable[[Host], object] | None = None) -> None:
     """Sorts again before each step, because resources move.  `resumption` advises on the rest."""
     say("Step: check that the cluster can run without each node, and that the node can rejoin.")
-    left = sorted(steps, key=lambda step: step.number in plan.present.members)
+    left = sorted(steps, key=order)
     plan.check(*left)
     try:
         plan.workload.settle(plan.run)

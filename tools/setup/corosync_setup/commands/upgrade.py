@@ -101,8 +101,9 @@ class OldDefaults:
         groups = {group.removesuffix("\\x00") for seen in call_all([*self.found], "switch_groups")
                   for group, _ in seen}
         if groups and groups.isdisjoint(NEVER_BYPASSED):
-            yield ("Messages now wait for a silent node until it is excluded, unless all programs "
-                   "allow the bypass. totem.bypass_allowed_groups allows it for their groups.")
+            yield ("Messages now wait for an unresponsive node until it is excluded, unless all "
+                   "programs allow the bypass. totem.bypass_allowed_groups allows it for their "
+                   "groups.")
 
     def install(self, hosts: list[Host], all_are_stopped: bool = False) -> None:
         """One request writes the file and installs, so an interruption cannot come between."""

@@ -87,7 +87,11 @@ class Reboot(Restart):
         unserved = away.changed(away.machines, **dict.fromkeys(self.servers, False))
         if not self.returns:
             return [unserved, away]
-        return [unserved, self._joined(away).changed(self.managers, manages=True)]
+        # Pacemaker reports a member without a controller as in standby.  The next step is judged
+        # again, so a real standby is still noticed.
+        machine = before.machines[self.number]
+        return [unserved, self._joined(away).changed(
+            self.managers, manages=True, is_standby=machine.is_standby and machine.manages)]
 
     def _servers_find(self, plan: Plan) -> Iterator[tuple[str, str]]:
         keys = self.file.keys
@@ -103,7 +107,7 @@ class Reboot(Restart):
     def check(self, plan: Plan, before: Picture) -> None:
         self.servers = dict(self._servers_find(plan))
         if self.returns:
-            Join.check(self, plan, self._away(before))
+            Join.check(self, plan, before.changed(self.hosts, is_member=False))
         elif self.number in before.members:
             raise Failure(f"corosync on {self.host.name} was not started by systemd, and would "
                           "not start at the boot. Run there: systemctl enable corosync")
