@@ -28,18 +28,20 @@ DISTURBANCES = ["none", "votes@1", "votes@2", "votes@3", "votes@all", "address@1
 COMBINED = {"stopped+votes@1": ["sync-from", "key"], "stopped+votes@all": ["start", "key"],
             "stopped+blocked": ["start"], "stopped+port@all": ["start"],
             "names+stopped": ["start"],
-            "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key"],
-            "cornered": ["restart-one", "key"], "chained": ["restart-one", "restart", "upgrade"],
+            "maintained": ["stop", "restart-one", "restart", "upgrade", "remove", "key", "reboot"],
+            "cornered": ["restart-one", "key", "reboot-one"],
+            "chained": ["restart-one", "restart", "upgrade"],
             "unmanaged": ["restart-one", "remove", "key"],
             "unmanaged+stopped": ["start", "remove"], "unmanaged+absent": ["remove"],
             "managed": ["add"], "mirrored": ["stop", "restart"], "renamed+stopped": ["start"],
             "preferred+standby": ["stop"]}
 # These disturbances of Pacemaker meet all commands that stop or start a node, and one reload.
 MANAGED = dict.fromkeys(["maintenance", "standby", "renamed", "resyncing"],
-                        ["stop", "start", "restart-one", "restart", "upgrade", "remove", "key"])
-# Neither init nor dissolve loads a file, and upgrade has the steps of restart.  So these commands
+                        ["stop", "start", "restart-one", "restart", "upgrade", "remove", "key",
+                         "reboot-one", "reboot"])
+# Neither init nor dissolve loads a file, and upgrade and reboot check files like restart.  So they
 # meet only the edits on all nodes.
-COARSE = ("init", "dissolve", "upgrade")
+COARSE = ("init", "dissolve", "upgrade", "reboot")
 VERDICTS = ["accept", "either", "refuse"]
 STEPS = {"leave": ["stop"], "join": ["start", "restart-one"],
          "load": ["key", "set-token", "sync-from", "link-add", "add", "remove", "set-votes"]}
@@ -47,7 +49,8 @@ STEPS = {"leave": ["stop"], "join": ["start", "restart-one"],
 REGRESSIONS = ["three/stopped+votes@1/sync-from", "three/revoted/stop",
                "pair/stopped+blocked/start", "three/failing/restart",
                "pair/maintenance/restart", "pair/mirrored/restart", "pair/managed/add",
-               "device/votes@all/restart-one"]
+               "device/votes@all/restart-one", "device/none/reboot", "three/stopped/reboot",
+               "three/standby/reboot-one"]
 
 
 def loads(change: Change) -> Effect:
@@ -63,6 +66,8 @@ def commands(shape: str) -> dict[str, tuple[str, Effect]]:
         "start": ("start n2", lambda cluster: cluster.start(2)),
         "restart-one": ("restart n2", lambda cluster: cluster.restart(2)),
         "restart": ("restart", Cluster.restart),
+        "reboot-one": ("restart --reboot n2", lambda cluster: cluster.reboot(2)),
+        "reboot": ("restart --reboot", Cluster.reboot),
         "upgrade": ("upgrade /usr/share/packages", Cluster.restart),
         "add": ("add n4", lambda cluster: cluster.add(4)),
         "remove": (f"remove n{last}", lambda cluster: cluster.remove(last)),

@@ -26,6 +26,7 @@ NO_MEMBER = Reason("a node that it needs is down", "member|cannot run on|not run
 LOST_EDIT = Reason("it cannot know which file is right", "--from")
 TAKEN = Reason("the node is in a cluster", "already")
 SECOND_COPY = Reason("Pacemaker forgets a resource that still runs", "second copy")
+UNMANAGED = Reason("Pacemaker does not start a resource again", "does not manage")
 NO_PLACE = Reason("no other node can take a resource", "would stop|No node is left")
 BLOCKED_STOP = Reason("Pacemaker cannot stop a resource", "could not stop")
 DELETED_MEMBER = Reason("a reload ends the daemon of a member", "lacks n")
@@ -293,6 +294,17 @@ class Cluster:
                 self.join(node)
             else:
                 self.harms.add(NO_MEMBER)
+
+    def reboot(self, *nodes: int) -> None:
+        """corosync is enabled, so an absent node that ssh reaches comes back too."""
+        for node in nodes or sorted(self.files, key=lambda node: (node == 1, node in self.members)):
+            if node not in self.files:
+                self.harms.add(NO_MEMBER)
+                continue
+            if "maintenance" in self.faults or ("maintained" in self.faults and node == DISTURBED):
+                self.harms.add(UNMANAGED)
+            self.leave(node)
+            self.join(node)
 
     def add(self, node: int) -> None:
         def grown(file: File) -> File:
