@@ -84,4 +84,5 @@ TESTS += test/unit/tools/setup/test_switch.py test/unit/tools/setup/test_probe.p
 EXTRA_DIST += test/unit/tools/setup/test_switch.py test/systemd/containers.bash \
 	test/systemd/switch.test test/systemd/cluster.bash test/systemd/switch.xml \
 	test/systemd/switch_agent test/systemd/switch_system.test \
+	test/systemd/reboot.test test/systemd/reboot.xml test/systemd/reboot_client.py \
 	test/unit/tools/setup/test_probe.py

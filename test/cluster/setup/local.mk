@@ -18,6 +18,7 @@ EXTRA_DIST += test/cluster/setup/advice.test test/cluster/setup/commands.bash \
 	test/cluster/setup/matrix_advice.py test/cluster/setup/matrix_cells.py \
 	test/cluster/setup/matrix_drbd test/cluster/setup/matrix_forced.bash \
 	test/cluster/setup/matrix_jobs.bash test/cluster/setup/matrix_model.py \
+	test/cluster/setup/matrix_reboot.bash \
 	test/cluster/setup/setup.bash test/cluster/setup/setup_pacemaker.test \
 	test/cluster/setup/setup_pgsql.test test/cluster/setup/setup_placement.py \
 	test/cluster/setup/setup_promises.test test/cluster/setup/setup_recovery.py
