@@ -6,5 +6,6 @@ test_cluster_daemon_covers = exec/daemon exec/os exec/state exec/log exec/servic
 cluster_tests += test/cluster/daemon/disk.test test/cluster/daemon/engine.test \
 	test/cluster/daemon/keys.test test/cluster/daemon/limits.test test/cluster/daemon/log.test \
 	test/cluster/daemon/log_file.test test/cluster/daemon/notify.test \
-	test/cluster/daemon/priority.test test/cluster/daemon/shutdown.test
+	test/cluster/daemon/priority.test test/cluster/daemon/quiet_start.test \
+	test/cluster/daemon/shutdown.test
 EXTRA_DIST += test/cluster/daemon/drop_ins.test test/cluster/daemon/host_unit.test
