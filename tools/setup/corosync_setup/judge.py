@@ -197,7 +197,7 @@ def _of_paths(picture: Picture) -> Iterator[Danger]:
             relays = members.keys() - machine.unreached - {number}
             if all(far in members[relay].unreached for relay in relays):
                 yield Danger("no relay", f"{machine.name} does not reach {members[far].name}, and "
-                             "no member passes the packets on. Repair the network between them.",
+                             "no member relays the packets. Repair the network between them.",
                              Check.NO_RELAY)
 
 
@@ -208,7 +208,7 @@ def _of_witness(picture: Picture) -> Iterator[Danger]:
                      "nodes or their votes. Run 'corosync-setup witness' with its path, or with "
                      "'remove'.", Check.IDLE_WITNESS)
     if rules.has_witness and picture.is_proxmox and rules.doubt_ms > PROXMOX_MS_MAX:
-        yield Danger("proxmox and witness", "The tolerated silence and witness_timeout add up to "
+        yield Danger("proxmox and witness", "The failure timeout and witness_timeout add up to "
                      f"{rules.doubt_ms} ms, so with the HA of Proxmox a node can outlive its lock. "
                      f"Shorten them to {PROXMOX_MS_MAX} ms.", Check.PROXMOX_TIMEOUT)
 
@@ -298,21 +298,21 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
                          longer)
     is_default = least_s == SBD_USUAL_S and rules.has_usual_times
     if rules.silence_ms >= 1000 * least_s:
-        yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
+        yield Danger("sbd and silence", f"The failure timeout is {rules.silence_ms} ms, but "
                      f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
                      f"meanwhile. {remedy}",
                      None if is_default else Check.SBD_TIMEOUT)
     if rules.has_witness and rules.doubt_ms >= 1000 * least_s:
-        yield Danger("sbd and witness", "The tolerated silence and witness_timeout add up to "
+        yield Danger("sbd and witness", "The failure timeout and witness_timeout add up to "
                      f"{rules.doubt_ms} ms, but SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may "
-                     f"reset the half that would go on. {remedy}", Check.SBD_TIMEOUT)
+                     f"reset the half that would stay quorate. {remedy}", Check.SBD_TIMEOUT)
     limit, wait = _wait_lines(picture, picture.watchdogs_s[-1])
     if wait:
         yield Danger("watchdog fence", "A resource can run twice, because Pacemaker does not wait "
                      "until sbd has reset a node. Run: " + " && ".join([*limit, *wait]),
                      Check.SBD_WAIT)
     elif limit:
-        yield Danger("fence timeout", "Pacemaker before 2.1.8 may give each fence up, because it "
+        yield Danger("fence timeout", "Fencing may time out, because Pacemaker before 2.1.8 "
                      f"waits longer for sbd than stonith-timeout. Run: {limit[0]}", check=None)
 
 
@@ -345,8 +345,8 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
             ("watchdog", "the watchdog of sbd", SBD_LOOK_MS, "", 0),
             ("witness", "witness_timeout", rules.has_witness * (rules.witness_ms + SBD_LOOK_MS),
              "quorum.witness_timeout", spare_ms - SBD_LOOK_MS),
-            ("silence", "the tolerated silence", silence_ms, "totem.silence_timeout", spare_ms),
-            ("patience", "the long silence of patience", patience_ms, "", 0)):
+            ("silence", "the failure timeout", silence_ms, "totem.silence_timeout", spare_ms),
+            ("patience", "the extended timeout of --patience", patience_ms, "", 0)):
         if ms > max(0, spare_ms):
             safe_s = max(2 * watchdog_s, watchdog_s + math.ceil(ms / 1000) + ROOM_S)
             limit = _limit_lines(picture, safe_s + ROOM_S)
@@ -357,7 +357,7 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
                          f"{msgwait_s} s. " + _shorter_or(picture, key, most_ms, longer),
                          None if kind == "patience" else Check.SBD_MSGWAIT)
     if picture.fences and (limit := _limit_lines(picture, msgwait_s + ROOM_S)):
-        yield Danger("disk fence timeout", "Pacemaker may give each fence up, because msgwait of "
+        yield Danger("disk fence timeout", "Each fence operation may time out, because msgwait of "
                      f"{msgwait_s} s does not fit into stonith-timeout. Run: {limit[0]}",
                      check=None)
 

@@ -333,7 +333,7 @@ def _make(options: Options, run: Run) -> str:
     files = _path_clear(files, path, plan)
     if not present.is_proxmox:
         _install(files, path, keys, plan)
-        return f"The witness {path} lets either half of the nodes go on."
+        return f"The witness {path} lets either half of the nodes stay quorate."
     if run.dry:
         run.step(f"make and test the witness {path}", _hosts(files))
     else:

@@ -27,7 +27,7 @@ def command(*words: str, **environment: str) -> subprocess.CompletedProcess[str]
 def ending(done: subprocess.CompletedProcess[str]) -> str:
     """Explains the failure of a program that has printed nothing."""
     if done.returncode < 0:
-        return f"It was ended by signal {-done.returncode}."
+        return f"It was killed by signal {-done.returncode}."
     return f"Its exit status is {done.returncode}."
 
 
