@@ -38,7 +38,7 @@ _START_PART = 1 / 2     # The work starts only if so much is left.
 _STOP_PART = 1 / 3      # It is stopped when no more is left.
 _LOOK_PART = 1 / 10     # between two looks at the lease
 
-CUT_OFF = "the replica has lost the lead, and its work must end"
+CUT_OFF = "the replica is no longer the leader, so its work must stop"
 
 
 class LeaderWork(abc.ABC):

@@ -49,7 +49,7 @@ _UNKNOWN = 2
 _OPTION_OFF = 2
 _INT_MAX = (1 << 31) - 1
 _NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
-_ALARM = re.compile("LOST|hangs|rival|copies")
+_ALARM = re.compile("LOST|hangs|conflicting|rival|copies")     # 0.6.0 says "rival".
 _STAYS = (ReplicaCause.COMMAND, ReplicaCause.CONFLICT)      # An operator needs the program.
 
 Waiter = concurrent.futures.Future[Any] | asyncio.Future[Any]
@@ -131,8 +131,8 @@ class Machine:
         except OSError as error:
             raise NotSupportedError(
                 self.what, 19, "libcorosync_replica is not installed where the loader looks: name "
-                "its directory in LD_LIBRARY_PATH, or run ldconfig; the distribution's corosync "
-                f"does not have it ({error})") from error
+                "its directory in LD_LIBRARY_PATH, or run ldconfig; Corosync 3 does not have it "
+                f"({error})") from error
         except AttributeError as error:
             raise NotSupportedError(self.what, 19, "libcorosync_replica is older than this "
                                     f"package; upgrade it ({error})") from error
@@ -281,7 +281,7 @@ class Machine:
             return
         self.outcome = ReplicaClosed(outcome.value)
         if self.outcome == ReplicaClosed.ENDED:
-            log.warning("%s was the last one and has no directory, so its state has ended",
+            log.warning("%s was the last one and has no directory, so its state is discarded",
                         self.what)
         elif self.outcome == ReplicaClosed.UNKNOWN and limit > 0:
             log.warning("%s has left before the others confirmed that they have its state",
@@ -477,7 +477,7 @@ class Machine:
         self._news_log(status)
         if (stranger := (native.stranger_node, native.stranger_pid)) != self._stranger:
             self._stranger = stranger
-            log.warning("%s ignores messages of node %d process %d, which is no replica",
+            log.warning("%s ignores messages of node %d process %d, which is not a replica",
                         self.what, *stranger)
         if (failure := self._status_report(status)) is not None:
             self.stop("changed", failure)

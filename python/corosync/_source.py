@@ -202,7 +202,8 @@ class Inbox(Generic[Event]):
         wanted = len(self.events) + 1
         while len(self.events) < wanted:
             if self._has_gap:
-                raise NoDaemonError(what, CS_ERR_LIBRARY, "an exception has cost an event")
+                raise NoDaemonError(what, CS_ERR_LIBRARY, "an event was lost because of an "
+                                                          "exception")
             # A handler that raised in the callback would cost its event.
             code = without_signals(lambda: with_callbacks(dispatch, self._fail, self._process))
             if self.failure is not None:
@@ -212,8 +213,8 @@ class Inbox(Generic[Event]):
             if code == CS_ERR_TRY_AGAIN:
                 return
             if code == CS_ERR_LIBRARY:
-                raise NoDaemonError(what, code, "the daemon has ended, or it has "
-                                    "disconnected this program, which did not read its events")
+                raise NoDaemonError(what, code, "the daemon has exited, or it has disconnected "
+                                    "this program, which did not read its events")
             if code != CS_OK:
                 raise error_from(code, what)
 

@@ -159,7 +159,7 @@ class _Check:
             raise ReplayError(f"a replay takes more than {self._timeout} s; importing the program "
                               "must not start it") from None
         if not isinstance(report := pickle.loads((top / "order").read_bytes()), Report):
-            raise ReplayError(f"a replay has ended with status {status}:\n"
+            raise ReplayError(f"a replay has exited with status {status}:\n"
                               + (top / "output").read_text(errors="replace")[-2000:])
         return report
 

@@ -98,7 +98,7 @@ def _module_load(name: str, files: dict[str, str]) -> ModuleType:
     if alias not in sys.modules:
         specification = importlib.util.spec_from_file_location(alias, files[name])
         if specification is None or specification.loader is None:
-            raise ImportError(f"{files[name]} is no module")
+            raise ImportError(f"{files[name]} is not a module")
         sys.modules[alias] = importlib.util.module_from_spec(specification)
         specification.loader.exec_module(sys.modules[alias])
     return sys.modules[alias]

@@ -100,7 +100,7 @@ def _stop(directory: Path, owner: str) -> None:
 
 
 def _kill(directory: Path, owner: str) -> None:
-    for _ in _attempts("the test's processes do not end"):
+    for _ in _attempts("the test's processes do not exit"):
         if not (processes := _processes(directory, owner)):
             return
         _send(processes, signal.SIGSTOP)        # None may notice the end of another.

@@ -89,9 +89,9 @@ def _encode(key: str, kind: Type, value: Value) -> bytes:
             return value
     except struct.error as error:
         raise InvalidParameterError(f"key {key!r}", CS_ERR_INVALID_PARAM,
-                                    f"{value!r} is no {kind.name}: {error}") from None
+                                    f"{value!r} is not of the type {kind.name}: {error}") from None
     raise InvalidParameterError(f"key {key!r}", CS_ERR_INVALID_PARAM,
-                                f"{value!r} is no {kind.name}")
+                                f"{value!r} is not of the type {kind.name}")
 
 
 def _type_of(value: Value) -> Type:

@@ -46,7 +46,7 @@ class NoDaemonError(CorosyncError, ConnectionError):
     """
 
     name = "CS_ERR_LIBRARY"
-    reason = "no daemon runs, or it ended"
+    reason = "the daemon is not running, or has exited"
 
 
 class VersionError(CorosyncError):

@@ -66,7 +66,7 @@ class Reason(IntEnum):
     NODE_UP = 4
     """Its node came into the cluster, and it was a member there."""
     PROCESS_DOWN = 5
-    """It ended without leaving."""
+    """It exited or disconnected without leaving, or its daemon was stopped."""
 
 
 class Message(NamedTuple):
@@ -220,7 +220,7 @@ class BaseGroup(Source[Event]):
         return job
 
     def _disconnect(self) -> None:
-        # Without this, the distribution's daemon reports a process that ended without leaving.
+        # Without this, the other members would see Reason.PROCESS_DOWN.
         if self._joining:
             _native.cpg.leave(self._handle, ctypes.byref(self._group))
         super()._disconnect()

@@ -59,7 +59,7 @@ class InterruptTest(unittest.TestCase):
                     sys.settrace(tracer)
                     message(group)
                 for _ in range(2):
-                    with self.assertRaisesRegex(corosync.NoDaemonError, "cost an event"):
+                    with self.assertRaisesRegex(corosync.NoDaemonError, "event was lost"):
                         group.receive(PATIENCE)
 
     def test_an_exception_after_any_call_costs_a_quorum_group_no_event(self) -> None:
@@ -283,5 +283,5 @@ class GroupTest(unittest.TestCase):
         run = subprocess.run(
             [sys.executable, "-c", "import corosync; corosync.Group('x')"],
             env=environment, stderr=subprocess.PIPE, text=True, check=False)
-        self.assertIn("NoDaemonError: group 'x': no daemon runs, or it ended (CS_ERR_LIBRARY)",
-                      run.stderr)
+        self.assertIn("NoDaemonError: group 'x': the daemon is not running, or has exited "
+                      "(CS_ERR_LIBRARY)", run.stderr)

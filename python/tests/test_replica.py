@@ -306,7 +306,7 @@ class ReplicaTest(unittest.TestCase):
         with self.assertLogs("corosync") as logs:
             subprocess.run([sys.executable, "-c", code], check=True, timeout=PATIENCE)
             self.until(lambda: logs.output)
-        self.assertIn("which is no replica", logs.output[0])
+        self.assertIn("which is not a replica", logs.output[0])
         self.assertEqual(replica.submit(b"a", PATIENCE), 1)
 
     def transfer(self, mode: str, **options: Any) -> tuple[str, str]:

@@ -210,7 +210,7 @@ losses(void)
 	scene_begin("losses", "");
 	meet("0", false);
 	time_pass(300, true);
-	check(says(0, "nodes 2, 3.") && says(0, "out of reach"), "a partition names the nodes");
+	check(says(0, "nodes 2, 3.") && says(0, "unreachable"), "a partition names the nodes");
 	meet("034", true);
 	check(says(3, "nodes 2, 3.") && says(3, "replicatool restart"), "a loss names the remedy");
 	meet("345", true);
@@ -305,7 +305,7 @@ bad_command(void)
 	nodes[1].hangs = nodes[1].knows_bad = true;
 	(void) core_submit(&nodes[0].core, "!", 1, NEVER, nullptr);
 	time_pass(500, true);
-	check(says(0, "skip to go on"), "the reason advises a skip");
+	check(says(0, "skip to continue"), "the reason advises a skip");
 	nodes[1].hangs = false;
 	time_pass(500, true);
 	check(says(0, "deploy one that knows it"), "but not when another replica has applied it");
@@ -529,7 +529,8 @@ rivals(void)
 	rivals_begin("3", 4);
 	meet("013", true);
 	time_pass(300, true);
-	check(says(0, "rival") && says(3, "rival") && !acknowledges(3), "neither has a majority");
+	check(says(0, "conflicting") && says(3, "conflicting") && !acknowledges(3),
+	    "neither has a majority");
 	meet("0123", true);
 	check(holds(3) && acknowledges(0), "one gets it");
 

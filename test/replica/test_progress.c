@@ -53,7 +53,7 @@ first_snapshot_fails(void)
 	first_start_prepare("a failed first start");
 	nodes[0].snapshots = SNAPSHOT_HANGS;
 	meet("012", true);
-	check(says(&nodes[0], "makes the first snapshot"), "the status names the snapshot");
+	check(says(&nodes[0], "making the first snapshot"), "the status names the snapshot");
 	check(marks_due() == 0, "no marker is due while the first snapshot is made");
 	core_snapshot_made(&nodes[0].core, nullptr, 0, now_ns);
 	time_pass(100, true);
@@ -93,8 +93,8 @@ founder_does_not_dispatch(void)
 	time_pass(1500, true);
 	check(!says(&nodes[0], "dispatch"), "a short delay is not reported");
 	time_pass(1000, true);
-	check(says(&nodes[0], "does not dispatch"), "its status says so");
-	check(says(&nodes[1], "node 1 does not dispatch"), "the others name it");
+	check(says(&nodes[0], "has not called replica_dispatch"), "its status says so");
+	check(says(&nodes[1], "node 1 has not called"), "the others name it");
 	nodes[0].hangs = false;
 	time_pass(100, true);
 	EACH(node)
@@ -112,7 +112,7 @@ joiner_does_not_dispatch(void)
 	nodes[1].hangs = true;
 	meet("012", true);
 	time_pass(3000, true);
-	check(says(&nodes[1], "does not dispatch"), "its status says so");
+	check(says(&nodes[1], "has not called replica_dispatch"), "its status says so");
 	check(nodes[2].core.status.leader_nodeid == 1, "the leader stays");
 	core_resign(&nodes[0].core);
 	time_pass(100, true);
@@ -153,7 +153,7 @@ only_donor_hangs(void)
 	time_pass(15000, true);
 	check(says(&nodes[1], "hangs on node 3, or is slow"), "the status names that donor");
 	time_pass(20000, true);
-	check(says(&nodes[1], "the group stops"), "it warns that the group needs that vote");
+	check(says(&nodes[1], "the group waits"), "it warns that the group needs that vote");
 	check(acknowledges(0) && nodes[0].core.offer.state == OFFER_NONE, "the leader goes on");
 }
 
@@ -171,9 +171,57 @@ wiped_and_absent(void)
 			node->core.electorate.set[NEW].voter[i].traits |= TRAIT_DISK;
 	meet("02", true);
 	time_pass(2 * LEASE_MS, true);
-	check(says(&nodes[0], "Start the missing ones"), "one with a disk may be only stopped");
+	check(says(&nodes[0], "Start the missing replicas"), "one with a disk may be only stopped");
 	meet("012", true);
 	check(acknowledges(2), "all go on when the missing one returns");
+}
+
+/* The replica on node 3 has another directory than the voter that was there. */
+static void
+different_directory(void)
+{
+	scene_begin("one replica has another directory, and one is off", "");
+	nodes[2].core.settings.id += REPLICAS;
+	EACH(node)
+		for (uint32_t i = 0; i < node->core.electorate.set[NEW].count; i++)
+			node->core.electorate.set[NEW].voter[i].traits |= TRAIT_DISK;
+	meet("02", true);
+	time_pass(2 * LEASE_MS, true);
+	check(says(&nodes[0], "Missing: node 2. Different directory: node 3."),
+	    "the node that is present is not called missing");
+}
+
+static bool
+advice_ends_with(const char *name, const char *shown)
+{
+	const char *reason = nodes[0].core.status.reason;
+	char end[2 * REASON_BYTES];
+	const size_t len = (size_t) snprintf(end, sizeof end, " corosync-replicatool restart %s",
+	    shown);
+
+	nodes[0].core.settings.name = name;
+	meet("0", true);
+	time_pass(2 * LEASE_MS, true);
+	return strlen(reason) > len && strcmp(reason + strlen(reason) - len, end) == 0;
+}
+
+static void
+advice_has_the_name(void)
+{
+	static char name[REPLICA_NAME_MAX + 1];
+	bool is_whole = true;
+
+	scene_begin("a reason advises a restart", "");
+	check(advice_ends_with("stock", "stock") && says(nodes, "nodes 2, 3."), "it has the name");
+	check(advice_ends_with("a b$", "'a b$'"), "it quotes a name for the shell");
+	check(advice_ends_with("-a", "<name>") && advice_ends_with("a\n", "<name>")
+	    && advice_ends_with("a'", "<name>"), "a name that cannot be typed gets a placeholder");
+	for (size_t len = 1; len <= REPLICA_NAME_MAX; len++) {
+		name[len - 1] = 'n';
+		is_whole &= advice_ends_with(name, name)
+		    || (len > 64 && advice_ends_with(name, "<name>"));
+	}
+	check(is_whole, "no name is cut, and only long ones are left out");
 }
 
 /* Replica 0 is rolled back, and then stores a command whose commit only replica 1 learns.  The log
@@ -385,6 +433,8 @@ main(int argc, char **argv)
 	joiner_is_in_changed();
 	only_donor_hangs();
 	wiped_and_absent();
+	different_directory();
+	advice_has_the_name();
 	late_volume();
 	choice_among_rivals();
 	warning_changes();

@@ -77,8 +77,8 @@ old_file_protect(const char *path, const struct backup *new)
 	file = file_map(path, &len);
 	if (len > 0 && (!backup_head_read(&old, file, len) || strcmp(old.name, new->name) != 0
 	    || old.words.origin != new->words.origin || old.words.position > new->words.position))
-		fail("%s exists, and is no earlier backup of this history. Choose another file, or "
-		    "replace it with --force.", path);
+		fail("%s exists, and is not an earlier backup of this history. Choose another "
+		    "file, or replace it with --force.", path);
 }
 
 /* The time in which other backups go first does not count.  A later piece of a snapshot that was
@@ -107,8 +107,8 @@ piece_read(struct pace *pace, const struct member *donor, uint64_t position, uin
 		if (head.total != 0)
 			limit_ns = clock_now_ns() + options.timeout_ns;
 		else if (clock_now_ns() >= limit_ns)
-			fail("The program on node %" PRIu32 " has made no snapshot in time. "
-			    "Its status tells if the callback hangs. A large state needs a longer "
+			fail("The program on node %" PRIu32 " has made no snapshot in time. Its "
+			    "status shows whether the callback hangs. A large state needs a longer "
 			    "--timeout.", donor->nodeid);
 		channel_pause();
 	}
@@ -319,8 +319,8 @@ last_copy_save(struct group *group, const struct member *taker)
 	if ((fd = mkstemp(path)) < 0 || close(fd) != 0)
 		fail("Cannot save the present state as %s: %s. Set TMPDIR to another directory.",
 		    path, strerror(errno));
-	printf("Saving the last copy of the present state. To give that up instead, restart the "
-	    "program on node %" PRIu32 ".\n", taker->nodeid);
+	printf("Saving the last copy of the present state. To discard that state instead, restart "
+	    "the program on node %" PRIu32 ".\n", taker->nodeid);
 	(void) fflush(stdout);
 	backup_run(group, path);
 	printf("If the restore fails, that state stays in %s\n", path);
@@ -365,16 +365,16 @@ restore_run(struct group *group, const char *path)
 		order_require(&taker, error);
 	group_await(group, restore_has_ended, &taker);
 	if (restore_outcome(group, &taker) == RESTORED_NOTHING)
-		group_fail(group, "The backup is not restored, and the replicas go on with their "
-		    "old state. A replica has stopped or left. Its program may be unable to read "
-		    "the backup. A restore also ends when a replica joins or stays silent, and "
-		    "without --force when a command comes.");
+		group_fail(group, "The backup is not restored, and the replicas continue with "
+		    "their old state. A replica has stopped or left. Its program may be unable to "
+		    "read the backup. A restore is also cancelled when a replica joins or is "
+		    "unresponsive, and without --force when a command arrives.");
 	if (restore_outcome(group, &taker) == RESTORED_UNKNOWN)
 		group_fail(group, "The replica that got the backup has stopped or left. Its "
 		    "program may be unable to read this state. Start it again, and check which "
 		    "state the group has.");
 	if (saved != nullptr)
 		(void) unlink(saved);
-	printf("The replicas go on with the state that was saved at position %" PRIu64 ".\n",
+	printf("The replicas continue with the state that was saved at position %" PRIu64 ".\n",
 	    backup.words.position);
 }

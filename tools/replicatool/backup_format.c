@@ -39,7 +39,7 @@ backup_check(struct backup *backup, const uint8_t *file, size_t len)
 	uint64_t sum;
 
 	if (!backup_head_read(backup, file, len))
-		return "is no backup of a format that this version knows. For a file from the "
+		return "is not a backup in a format that this version knows. For a file from the "
 		    "directory of a replica, use salvage";
 	len -= sizeof sum;
 	if (backup->words.bytes != len - sizeof *backup)

@@ -283,7 +283,7 @@ silent_members_add(struct group *group)
 			(void) snprintf(member->reason, sizeof member->reason, "%s",
 			    member_is_here(member->nodeid, member->pid)
 			    ? "The process does not answer. It may be frozen."
-			    : "The process cannot be asked. It is starting, or is no replica.");
+			    : "The process cannot be asked. It is starting, or is not a replica.");
 	}
 	return error;
 }

@@ -48,7 +48,7 @@ core_prepare(struct core *core)
 	    .snapshot_alloc = bytes_alloc, .snapshot_free = bytes_free };
 
 	if (getrandom(&settings.id, sizeof settings.id, 0) != sizeof settings.id)
-		fail("There is no random number: %s.", strerror(errno));
+		fail("Cannot get a random number: %s.", strerror(errno));
 	core_init(core, &settings);
 }
 
@@ -122,7 +122,8 @@ findings_make(const char *path, struct stat *ret_status)
 	suspects_find(&directory.files, findings);
 	directory_close(&directory);
 	if (findings[0].error == -ENOENT && findings[1].error == -ENOENT)
-		fail("%s is no directory of a replica, because it has no %s.", path, STORE_FILE);
+		fail("%s is not the directory of a replica, because it has no %s.",
+		    path, STORE_FILE);
 	return findings;
 }
 
@@ -158,7 +159,7 @@ finding_show(const struct finding *finding)
 
 	printf("File:      %s, %" PRIu64 " bytes\nCondition: ", finding->file, journal->size);
 	if (finding->damaged)
-		printf("damaged behind byte %" PRIu64 "\n", journal->end);
+		printf("damaged after byte %" PRIu64 "\n", journal->end);
 	else if (journal->mended > 0)
 		printf("%u wrong bit%s, which a start corrects\n", journal->mended,
 		    journal->mended > 1 ? "s" : "");
@@ -170,7 +171,7 @@ finding_show(const struct finding *finding)
 		putchar('\n');
 	}
 	if (!has_state(finding)) {
-		puts(finding->damaged ? "State:     none that is sound" : "State:     none");
+		puts(finding->damaged ? "State:     none that is intact" : "State:     none");
 		return;
 	}
 	printf("Node:      %" PRIu64 "\nHistory:   %016" PRIx64 "%s\nSnapshot:  position %" PRIu64
@@ -218,7 +219,7 @@ inspect_run(char **paths)
 	if (findings != nullptr) {
 		finding_show(findings);
 		if (findings->damaged)
-			fail("The file is damaged, or is no file of a replica.");
+			fail("The file is damaged, or is not a file of a replica.");
 		return;
 	}
 	findings = findings_make(paths[0], &status);
@@ -230,9 +231,9 @@ inspect_run(char **paths)
 	kept_show(paths[0]);
 	if (findings[0].damaged || (!has_state(&findings[0]) && findings[1].error != -ENOENT))
 		fail(has_state(&findings[0]) || has_state(&findings[1])
-		    ? "The directory is damaged. Unless other replicas have the state, save what "
-		    "is sound with salvage."
-		    : "The directory is damaged, and has no state that is sound.");
+		    ? "The directory is damaged. Unless other replicas have the state, save its "
+		    "intact part with the command salvage."
+		    : "The directory is damaged, and has no intact state.");
 }
 
 /* The store of a new directory writes the core as if that had fetched its state. */
@@ -281,7 +282,7 @@ salvage_run(char **paths)
 		finding += !has_state(finding);
 	}
 	if (!has_state(finding))
-		fail("%s has no state that is sound.", paths[0]);
+		fail("%s has no intact state.", paths[0]);
 	if (mkdir(paths[1], 0700) != 0)
 		fail("Cannot create %s: %s.", paths[1], strerror(errno));
 	if ((error = directory_open(&directory, paths[1])) != 0
@@ -289,8 +290,9 @@ salvage_run(char **paths)
 		fail("Cannot write %s: %s.", paths[1], strerror(-error));
 	owner_copy(&directory, &status);
 	directory_close(&directory);
-	printf("Saved the state up to position %" PRIu64 " from %s.%s\nThe new directory is a "
-	    "copy, which has no vote until others admit it, or until a restart.\n",
+	printf("Saved the state up to position %" PRIu64 " from %s.%s\n"
+	    "The new directory is a copy, so it has no vote until it joins running replicas, or "
+	    "until you use the command restart.\n",
 	    finding->core.log.end, finding->file, finding->damaged
 	    ? " Later commands may be missing." : "");
 }
@@ -320,14 +322,15 @@ crashed_run(char **paths)
 
 	if (finding->unfinished != nullptr) {
 		if (!options.raw && !options.json)
-			puts("This command was under way when the program exited, failed or hung. "
-			    "It need not be the cause.");
+			puts("This command was under way when the program exited, failed or "
+			    "hung. It need not be the cause.");
 		command_show(finding, finding->unfinished_note.position, finding->unfinished);
 		return;
 	}
 	if (finding->crashed == nullptr)
-		fail("No command has crashed the program of %s, and none is noted as under way. "
-		    "If apply() has failed, start the programs, and give their name.", paths[0]);
+		fail("No command has crashed the program of %s, and none is recorded as being "
+		    "applied. If apply() has failed, start the programs, and give their name.",
+		    paths[0]);
 	command_show(finding, finding->crash.position, finding->crashed);
 }
 
@@ -356,7 +359,8 @@ suspect_require(const struct finding *finding, const char *text)
 	if (entry == nullptr || entry->head.len == WIRE_BARRIER)
 		fail("The directory has no command at position %" PRIu64 ". It has not arrived, "
 		    "or is skipped already.", position);
-	puts("No crash in this directory accuses the command, so check that it is the right one.");
+	puts("This directory has no record of a crash at that command, so check that it is the "
+	    "right one.");
 	command_show(finding, position, entry);
 	return (struct wire_suspect) { core->origin, position,
 	    suspect_sum(&entry->head, entry->data) };

@@ -20,7 +20,7 @@ group_require(struct group *group)
 
 	channel_require(channel_survey(group));
 	if (group->count == 0)
-		fail("No replica of \"%s\" runs on a node that this one reaches.", group->name);
+		fail("No replica of \"%s\" runs on a reachable node.", group->name);
 	if (group_best(group) == nullptr)
 		fail("No replica of \"%s\" answers. %s", group->name, group->member[0].reason);
 	if (options.nodeid == 0)
@@ -63,7 +63,7 @@ order_log(const struct group *group, const char *format, ...)
 	    && user != nullptr;
 	const cmap_handle_t cmap = cmap_connect();
 	char text[CMAP_NOTE_BYTES / 2];
-	const int len = snprintf(text, sizeof text, "The user %.32s orders ",
+	const int len = snprintf(text, sizeof text, "The user %.32s has requested ",
 	    has_name ? user->pw_name : "of this process");
 	va_list arguments;
 
@@ -97,8 +97,8 @@ group_fail(const struct group *group, const char *why)
 	fail("%s", why);
 }
 
-static const char order_fate[] = "The time is over. The order lapses unless the replicas have "
-    "begun to carry it out, so look at the status.";
+static const char order_fate[] = "The timeout has expired. The request is cancelled unless the "
+    "replicas have begun to carry it out, so look at the status.";
 
 static bool
 group_lags(const struct group *group)
@@ -134,25 +134,26 @@ incomplete_explain(const struct group *group)
 	const bool has_enough = group_ready_count(group) >= group_highest(group, REPORT_COUNT);
 
 	if (has_enough && group_lacks_node(group))
-		return "The time is over, and not every node has a READY replica.";
+		return "The timeout has expired, and not every node has a READY replica.";
 	if (group_ready_count(group) < options.count)
-		return "The time is over, and fewer replicas are READY than --count asks for.";
-	return "The time is over, and not all replicas are READY.";
+		return "The timeout has expired, and fewer replicas are READY than --count asks "
+		    "for.";
+	return "The timeout has expired, and not all replicas are READY.";
 }
 
 static const char *
 timeout_explain(const struct group *group)
 {
 	if (group->count == 0)
-		return "The time is over, and no such replica runs.";
+		return "The timeout has expired, and no such replica runs.";
 	if (group_is_disputed(group))
-		return "The time is over, and the digests of the replicas differ.";
+		return "The timeout has expired, and the digests of the replicas differ.";
 	if (options.any)
-		return "The time is over, and no replica is READY.";
+		return "The timeout has expired, and no replica is READY.";
 	if (group_lags(group))
-		return "The time is over, and a replica lags behind a majority.";
+		return "The timeout has expired, and a replica lags behind a majority.";
 	return options.all ? incomplete_explain(group)
-	    : "The time is over, and this node has no READY replica.";
+	    : "The timeout has expired, and this node has no READY replica.";
 }
 
 /* The daemon may start or restart meanwhile. */
@@ -228,7 +229,7 @@ forget_run(struct group *group, const char *)
 	patience_end();
 	if (begun != CMAP_BEGUN_NO)
 		fail("The daemon has kept the name. A replica may have started meanwhile.");
-	order_log(group, "this node to forget the name.");
+	order_log(group, "that this node forget the name.");
 }
 
 /* The chosen side may be too few to serve before its rivals return without their states. */
@@ -256,17 +257,17 @@ restart_run(struct group *group, const char *)
 	order_require(&survivor, channel_ask(&survivor, &head, &(struct iovec) {}));
 	group_await(group, restart_has_ended, &survivor);
 	if (group_ready_count(group) == 0)
-		group_fail(group, "The history is chosen, but its replicas are no majority and do "
-		    "not serve yet. Keep them running. Save the state of each stopped replica with "
-		    "backup --node if you need it. Then end its program, move its directory away, "
-		    "and start it again. No further restart is needed.");
+		group_fail(group, "The history is chosen, but its replicas are not a majority and "
+		    "do not serve yet. Keep them running. Save the state of each stopped replica "
+		    "with backup --node if you need it. Then stop its program, move its directory "
+		    "away, and start it again. No further restart is needed.");
 	if (options.nodeid != 0 && survivor.says[REPORT_ORIGIN] != 0)
-		printf("The replicas go on with the history of node %" PRIu32 ".\n",
+		printf("The replicas continue with the history of node %" PRIu32 ".\n",
 		    options.nodeid);
 	else if (has_state)
-		puts("The replicas go on with the newest state among them.");
+		puts("The replicas continue with the newest state among them.");
 	else
-		puts("The replicas go on with the initial state of the program.");
+		puts("The replicas continue with the initial state of the program.");
 }
 
 static const struct member *

@@ -111,8 +111,9 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	if (majority_refusal(group) != nullptr)
 		return majority_refusal(group);
 	if (group_highest(group, REPORT_RIVALLED) != 0 && !names_history)
-		return "The replicas have rival histories. Look at the status, and name a node "
-		    "that has the right one with --node. The others then stop, and keep theirs.";
+		return "The replicas have conflicting histories. Look at the status, and name a "
+		    "node that has the right one with --node. The others then stop, and keep "
+		    "theirs.";
 	if (chosen && choice_refusal(group, survivor) != nullptr)
 		return choice_refusal(group, survivor);
 	MEMBERS_FOREACH(member, group)
@@ -123,8 +124,8 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 		return nullptr;
 	if (restart_takes_outvoted(group, newest))
 		return "The digest of the newest state has differed from that of a majority, so "
-		    "that state is probably wrong. Restore a backup, or stop its replica to go on "
-		    "with an older state. With --force all replicas take it.";
+		    "that state is probably wrong. Restore a backup, or stop its replica to "
+		    "continue with an older state. With --force all replicas take it.";
 	if (holder_refusal(group, newest) != nullptr)
 		return holder_refusal(group, newest);
 	if (newest->says[REPORT_ORIGIN] == 0)
@@ -258,7 +259,8 @@ backup_refusal(const struct group *group, const struct member *donor, bool chose
 		    "With --force it gets what node %" PRIu32 " has applied.", donor->nodeid);
 	if (group_ready_count(group) == 1 && group_highest(group, REPORT_SNAPSHOT_HANGS) != 0)
 		return refusal("The callback snapshot hangs in another replica, and node %" PRIu32
-		    " has the last one that works. Use --force to risk that one.", donor->nodeid);
+		    " has the last replica that works. Use --force to accept that it may hang too.",
+		    donor->nodeid);
 	return nullptr;
 }
 

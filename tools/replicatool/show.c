@@ -34,7 +34,7 @@ static const struct field member_fields[REPORT_WORDS] = {
 enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, LOST, GROUP_FIELDS };
 static const struct field group_fields[GROUP_FIELDS] = {
 	{ "expected", false, "The replicas among which a majority is counted." },
-	{ "present", false, "The replicas that run on nodes in reach." },
+	{ "present", false, "The replicas that run on reachable nodes." },
 	{ "ready", false, "The replicas that are READY." },
 	{ "leader", false, "The node of the leader, or 0." },
 	{ "term", false, "The term of the last known leader." },
@@ -365,7 +365,7 @@ groups_print(const struct group *groups, size_t count)
 		group_show(&groups[i]);
 	}
 	if (count == 0)
-		puts("No replica runs on a node that this one reaches.");
+		puts("No replica runs on a reachable node.");
 }
 
 /* A group that was asked for by name has metrics even without a replica, so that alerts see it. */
@@ -382,7 +382,7 @@ status_run(struct group *group, const char *)
 			memmove(&groups[count++], &groups[i], sizeof *groups);
 	}
 	if (is_named && count == 0)
-		fail("No replica of \"%s\" runs on a node that this one reaches.", group->name);
+		fail("No replica of \"%s\" runs on a reachable node.", group->name);
 	if (options.metrics)
 		groups_metrics(groups, count);
 	else if (options.json)

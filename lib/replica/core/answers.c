@@ -200,7 +200,8 @@ order_note(const struct core *core, uint32_t nodeid, uint32_t pid, const void *m
 		return;
 	if (head.error != 0)
 		(void) snprintf(user, sizeof user, "user %" PRIu64, head.error - 1);
-	core_note(core, "Process %u of %s on node %u orders a %s. This replica is at position %"
+	core_note(core, "Process %u of %s on node %u has requested a %s. This replica is at "
+	    "position %"
 	    PRIu64 " of the history %016" PRIx64 ".", pid, user, nodeid,
 	    head.type == OPERATOR_SKIP ? "skip" : head.type == OPERATOR_RESTART ? "restart"
 	    : "restore", core->commit, core->origin);

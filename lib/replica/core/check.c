@@ -60,7 +60,8 @@ core_on_digest_return(struct core *core, bool is_pinned, uint64_t took_ns, uint6
 		return;
 	check->has_noted_cost = true;
 	core_note(core, "The callback digest has delayed commands for %" PRIu64 " ms, so the next "
-	    "comparison waits %" PRIu64 " s. A digest of a pinned view delays nothing.",
+	    "comparison waits %" PRIu64 " s. To avoid this delay, compute the digest from a pinned "
+	    "view of the state.",
 	    took_ns / MS_NS, CALLBACK_REST * took_ns / SEC_NS);
 }
 
@@ -103,9 +104,8 @@ check_fail(struct core *core, const char *what)
 static void
 state_keep(struct core *core)
 {
-	core_hold(core, REPLICA_CAUSE_CONFLICT, "The digests have differed, and the others may "
-	    "have copied a wrong state. Keep this replica, and run corosync-replicatool backup "
-	    "NAME FILE --node %u", core->status.nodeid);
+	core_hold_for_backup(core, REPLICA_CAUSE_CONFLICT, "The digests have differed, and the "
+	    "others may have copied a wrong state. Keep this replica, and run");
 }
 
 void

@@ -20,7 +20,7 @@ core_init(struct core *core, const struct core_settings *settings)
 	core->promised = settings->first_term;
 	core->lease.length_ns = settings->lease_ns;
 	core->round.close_ns = core->requests.earliest_ns = NEVER;
-	core->why_absent = "The replica connects to the daemon.";
+	core->why_absent = "The replica is connecting to the daemon.";
 	core->run_id = settings->id;
 	status_explain(core, &(struct verdict) { .lacks = LACKS_ANSWERS });
 	STAILQ_INIT(&core->requests.open);
@@ -152,6 +152,18 @@ core_hold(struct core *core, replica_cause_t cause, const char *format, ...)
 }
 
 void
+core_hold_for_backup(struct core *core, replica_cause_t cause, const char *advice)
+{
+	char text[REASON_BYTES], options[sizeof " FILE --node 4294967295"];
+
+	(void) snprintf(text, sizeof text, "%s", advice);
+	(void) snprintf(options, sizeof options, " FILE --node %u", core->status.nodeid);
+	if (!reason_command_add(text, "backup", core->settings.name, options))
+		(void) reason_command_add(text, "backup", "", options);
+	core_hold(core, cause, "%s", text);
+}
+
+void
 core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 {
 	if (core->member_count == 0 && member_count > REPLICA_COUNT_MAX)
@@ -200,7 +212,7 @@ core_restart_withdraw(struct core *core)
 {
 	if (core->restart == RESTART_NONE)
 		return;
-	core_note(core, "The order to restart has lapsed.");
+	core_note(core, "The request to restart has expired.");
 	core->restart = RESTART_NONE;
 	core->restart_is_forced = false;
 	core->round_due = true;

@@ -104,6 +104,8 @@ void core_fail(struct core *core, replica_cause_t cause, const char *format, ...
 /* Like core_stop(), but jobs go on, so that core_snapshot_lend() gives what is committed. */
 void core_hold(struct core *core, replica_cause_t cause, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* The same; the reason is `advice`, and then the command that saves the state of this replica. */
+void core_hold_for_backup(struct core *core, replica_cause_t cause, const char *advice);
 /* While the replica is READY, its reason is this text, until an empty one replaces it. */
 void core_warn(struct core *core, const char *text);
 void core_note(const struct core *core, const char *format, ...)

@@ -211,13 +211,13 @@ health_blocker(const struct core *core, uint64_t now_ns)
 {
 	const uint64_t flags = HEALTH_DISK_HANGS | HEALTH_NO_SYNC;
 	const struct voters *voters = &core->view.electorate.set[NEW];
-	const struct voter *sick = health_find(core, flags);
+	const struct voter *slow = health_find(core, flags);
 	uint32_t count = 0;
 
-	for (const struct voter *v = voters->voter; sick && v < voters->voter + voters->count; v++)
+	for (const struct voter *v = voters->voter; slow && v < voters->voter + voters->count; v++)
 		if ((v->health & flags) == 0 && voter_is_heard(core, v, now_ns))
 			count += voter_weight(voters, v);
-	return voters_are_majority(voters, count) ? nullptr : sick;
+	return voters_are_majority(voters, count) ? nullptr : slow;
 }
 
 /* A snapshot without a child process may stop this program for good.  So it begins beside another

@@ -177,6 +177,10 @@ void durable_lease(struct core *core, uint64_t now_ns);
 
 bool close_is_leaving(const struct core *core);
 uint64_t close_tick(struct core *core, uint64_t now_ns);
+/* Appends a command of corosync-replicatool for the replica `name`, or with a placeholder for "".
+ * False: the name cannot be shown or the command does not fit, and the text is unchanged. */
+bool reason_command_add(char text[REASON_BYTES], const char *verb, const char *name,
+    const char *options);
 void status_explain(struct core *core, const struct verdict *verdict);
 bool status_warns(const struct core *core);	/* it is READY, and the reason has a warning */
 uint64_t status_tick(struct core *core, uint64_t now_ns);

@@ -6,6 +6,7 @@
  * a rival, and one side must keep its state and stop.
  */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "lib/replica/core/parts.h"
 
@@ -203,7 +204,8 @@ rivals_note(const struct core *core, const struct verdict *verdict)
 		if (!hello_fits(hello, verdict->source, true))
 			core_note(core, "The replica on node %" PRIu64
 			    " does not join, because its state at position %" PRIu64
-			    " is no part of this history.", hello->nodeid, hello->annex.commit);
+			    " conflicts with the history of the group.",
+			    hello->nodeid, hello->annex.commit);
 	}
 }
 
@@ -215,9 +217,24 @@ rivalry_explain(const struct hello *own, const struct hello *log)
 		    ? "The others have skipped a command of this state."
 		    : "The others have lost acknowledged commands.";
 	if (log->preface.start == REPLICA_START_LOST)
-		return "The others began another history with the state LOST.";
+		return "The others began empty, with the state LOST.";
 	return log->preface.start == REPLICA_START_OPERATOR
 	    ? "A restart or restore began another history." : "The others have another history.";
+}
+
+/* A backup has only the committed entries. */
+static void
+rival_hold(struct core *core, const char *cause, uint64_t first, uint64_t last)
+{
+	char text[REASON_BYTES];
+
+	(void) snprintf(text, sizeof text, "%s The group lacks positions %" PRIu64 " to %" PRIu64
+	    "%s", cause, first, last, last > core->commit ? "" : ". Keep this replica, and run");
+	if (last > core->commit)
+		core_hold(core, REPLICA_CAUSE_CONFLICT, "%s, which may be acknowledged. No backup "
+		    "of node %u has them, so keep this replica.", text, core->status.nodeid);
+	else
+		core_hold_for_backup(core, REPLICA_CAUSE_CONFLICT, text);
 }
 
 void
@@ -233,10 +250,5 @@ rival_stop(struct core *core, const struct hello *own, const struct hello *log)
 		    "the others, who lack none of its commands. %s", core->settings.durable
 		    ? "Move its directory away, and start it again." : "Start it again.");
 	else
-		core_hold(core, REPLICA_CAUSE_CONFLICT, last > core->commit
-		    ? "%s Only this log has the positions %" PRIu64 " to %" PRIu64 ", which may be "
-		    "acknowledged. No backup of node %u has them. Keep it."
-		    : "%s Only this replica has the positions %" PRIu64 " to %" PRIu64 ". Keep it, "
-		    "and run corosync-replicatool backup NAME FILE --node %u",
-		    rivalry_explain(own, log), least(shared + 1, last), last, core->status.nodeid);
+		rival_hold(core, rivalry_explain(own, log), least(shared + 1, last), last);
 }

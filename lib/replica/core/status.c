@@ -21,6 +21,38 @@ struct why {
 	bool alarms;			/* the log gets it */
 };
 
+/* Whether single quotes are enough to make the name one argument, which is not an option. */
+static bool
+name_can_be_typed(const char *name)
+{
+	for (const char *at = name; *at != '\0'; at++)
+		if (*at < ' ' || *at > '~' || *at == '\'')
+			return false;
+	return name[0] != '-';
+}
+
+bool
+reason_command_add(char text[REASON_BYTES], const char *verb, const char *name,
+    const char *options)
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+	    "0123456789._-";
+	const size_t len = strlen(text);
+	const char *quote = "";
+
+	if (name == nullptr || name[0] == '\0')
+		name = "<name>";
+	else if (!name_can_be_typed(name))
+		return false;
+	else if (name[strspn(name, plain)] != '\0')
+		quote = "'";
+	if (snprintf(text + len, REASON_BYTES - len, " corosync-replicatool %s %s%s%s%s", verb,
+	    quote, name, quote, options) < (int) (REASON_BYTES - len))
+		return true;
+	text[len] = '\0';
+	return false;
+}
+
 void
 core_warn(struct core *core, const char *text)
 {
@@ -37,16 +69,16 @@ ready_explain(const struct core *core)
 	if (core->lease.stalled)
 		why.text = why_stalled;
 	else if (core->check.disputed && check_suspects_digest(core))
-		why.text = "The replica is ready, but its digest has differed since it copied the "
-		    "state. The digest probably changes with a snapshot and restore. Fix the "
-		    "program.";
+		why.text = "The replica is ready, but its digest has differed from that of the "
+		    "others since it copied the state. The digest probably changes with a snapshot "
+		    "and restore. Fix the program.";
 	else if (core->check.disputed)
 		why.text = "The replica is ready, but the digests differ, and the replicas cannot "
 		    "tell which one is correct. Stop the clients, back up a correct replica with "
 		    "--node, and restore that.";
 	else if (core->disk.compaction_error != 0)
 		why.text = "The replica is ready, but its directory cannot be compacted: $. It "
-		    "goes on until the disk is full.";
+		    "continues until the disk is full.";
 	else if (core->why_warned[0] != '\0')
 		why.text = core->why_warned;
 	else if (offer_thread_is_overdue(core))
@@ -57,17 +89,17 @@ ready_explain(const struct core *core)
 		    "or hangs. Its state is not compared with that of the others meanwhile.";
 	else if (core->offer.was_killed)
 		why.text = "The replica is ready, but the callback snapshot has failed. Its child "
-		    "process wrote nothing for too long, and was killed. The next one gets twice "
-		    "as long.";
+		    "process wrote nothing for too long, and was killed. The next attempt gets "
+		    "twice the time.";
 	else if (core->offer.has_failed)
 		why.text = "The replica is ready, but the callback snapshot has failed. Backups, "
 		    "new replicas and the compaction of a directory need it.";
 	else if (core->disk.rotten)
 		why.text = "The replica is ready, but its directory is damaged. Keep it running "
-		    "until that is written anew.";
+		    "until it has rewritten the directory.";
 	else if (core->backlog.behind.lasts)
 		why.text = "The replica is ready, but its program lags behind a majority. Its "
-		    "reads are late, and it leaves the lead to others.";
+		    "reads are delayed, and it does not become the leader.";
 	else if (core->backlog.holds_back)
 		why.text = "The replica is ready, but overloaded. Its commands wait unsent until a "
 		    "majority has applied the earlier ones.";
@@ -75,10 +107,11 @@ ready_explain(const struct core *core)
 		why.text = "The replica is ready, but its program lags behind the committed "
 		    "commands.";
 	else if (core->restart_ignored)
-		why.text = "The replica is ready. Its restart had no effect: it has taken the "
-		    "state of the others. Use corosync-replicatool restore to replace that.";
+		why.text = "The replica is ready. The requested restart had no effect, because it "
+		    "has taken the state of the others. To replace that state, restore a backup.";
 	else if (core->disk.damaged)
-		why.text = "The replica is ready. Its directory was damaged, and is filled again.";
+		why.text = "The replica is ready. Its directory was damaged, and is being "
+		    "repaired.";
 	else if (core->disk.kept_is_full)
 		why.text = "The replica is ready, but its directory has no room for another "
 		    "replaced state. Check the files " STORE_KEPT_PREFIX "* with "
@@ -108,7 +141,7 @@ failure_explain(const struct core *core)
 {
 	return (struct why) { REPLICA_STOPPED, !failure_may_be_local(core)
 	    ? "The callback apply has failed. The command has the position #. Use "
-	    "corosync-replicatool failed to see it, and skip to go on."
+	    "corosync-replicatool failed to see it, and its command skip to continue without it."
 	    : "The callback apply has failed. The command has the position #. Another program may "
 	    "have applied it, so deploy one that knows it. Use corosync-replicatool failed to see "
 	    "it.", core->failed, true };
@@ -133,14 +166,15 @@ hang_explain(const struct core *core, const struct voter *stuck)
 		    "and the last working replica is not asked for one. If it never returns, "
 		    "restart that program.";
 	return "The callback snapshot hangs on node #, and the last working replica is not asked "
-	    "for one. If you end that program, the group stops until corosync-replicatool restart.";
+	    "for one. If you stop that program, the group waits until an operator restarts it.";
 }
 
 static struct why
 fetch_explain(const struct core *core)
 {
 	const struct voter *stuck = health_find(core, HEALTH_PROGRAM_HANGS);
-	struct why why = { REPLICA_CATCHING_UP, "The replica gets the state from another one.",
+	struct why why = { REPLICA_CATCHING_UP, "The replica is copying the state from another "
+	    "replica.",
 	    core->fetch.refuser_nodeid, false };
 	const bool fetches = core->view.active && !core->view.synced;
 	/* A snapshot from a directory has no serial. */
@@ -149,33 +183,38 @@ fetch_explain(const struct core *core)
 
 	if ((health_flags(core) & HEALTH_NO_DISPATCH) != 0) {
 		why.text = core->health.in_changed ? "The callback changed of this replica hangs."
-		    : "The program of this replica does not dispatch. The replica needs its "
-		    "callback snapshot or restore, which replica_dispatch() runs.";
+		    : "The program of this replica has not called replica_dispatch(), so the "
+		    "callback snapshot or restore cannot run. It may be busy, or wait for quorum "
+		    "in sam_start().";
 		why.alarms = true;
 	} else if (fetches && idle != nullptr && idle->id == core->fetch.donor) {
-		why.text = "The replica waits for the state, because the program on node # does "
-		    "not dispatch, or hangs in a callback.";
+		why.text = "The replica waits for the state, because the program on node # has not "
+		    "called replica_dispatch(), or hangs in a callback.";
 		why.number = idle->nodeid;
 	} else if (core->restoring == RESTORE_OWN) {
-		why.text = "The replica makes the first snapshot, with which all replicas begin.";
+		why.text = "The replica is making the first snapshot, with which all replicas "
+		    "begin.";
 	} else if (core->restoring == RESTORE_DUE && state_is_pinned(core)) {
 		why.text = "The callback restore waits for a thread that reads the earlier state "
 		    "for a snapshot or a digest.";
 	} else if (!fetches && loads) {
-		why.text = "The replica restores the snapshot of its directory.";
+		why.text = "The replica is restoring the snapshot of its directory.";
 	} else if (!fetches && core->restoring == RESTORE_RUNS) {
-		why.text = "The replica has got the state, and its callback restore runs.";
+		why.text = "The replica has received the state, and its callback restore is "
+		    "running.";
 	} else if (!fetches && core->restoring == RESTORE_NONE && core->applied < core->commit) {
-		why.text = "The replica replays the commands of its log.";
+		why.text = "The replica is replaying the commands of its log.";
 	} else if (core->fetch.refuser_nodeid != 0 && core->fetch.refuser_is_outvoted) {
-		why.text = "The replica on node # gives no snapshot, because its digest has "
-		    "differed from the majority. Start another replica that has the state.";
+		why.text = "The replica on node # provides no snapshot, because its digest has "
+		    "differed from that of the majority. Start another replica that has the state.";
 		why.alarms = true;
 	} else if (core->fetch.refuser_nodeid != 0) {
-		why.text = "The snapshot of the replica on node # has failed. This one asks again.";
+		why.text = "The snapshot of the replica on node # has failed. This replica "
+		    "requests another one.";
 	} else if (core->fetch.donor_failed) {
-		why.text = "The replicas that have the state stand at a failed command. Use "
-		    "corosync-replicatool failed to see it, and skip to go on.";
+		why.text = "The replicas that have the state have stopped at a failed command. Use "
+		    "corosync-replicatool failed to see it, and its command skip to continue "
+		    "without it.";
 	} else if (stuck != nullptr && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
 		why.text = hang_explain(core, stuck);
 		why.number = stuck->nodeid;
@@ -207,14 +246,15 @@ obstacle_find(const struct core *core, uint64_t now_ns)
 		why = fetch_explain(core);
 	} else if ((core->health.hangs & HEALTH_PROGRAM_HANGS) != 0) {
 		why.text = core->offer.in_callback ? "The callback snapshot of this replica hangs."
-		    : "The program of this replica hangs in a callback, or does not dispatch.";
+		    : "The program of this replica hangs in a callback, or does not call "
+		    "replica_dispatch().";
 	} else if (view->active && core->applied < least(core->ready_index, core->commit)) {
 		why = fetch_explain(core);
 	} else if (blocker != nullptr) {
 		why.text = (blocker->health & HEALTH_DISK_HANGS) != 0
-		    ? "No majority can sync commands, because the disk on node # hangs."
-		    : "No majority can sync commands, because node # gets no snapshot for its "
-		    "disk.";
+		    ? "No majority can write commands to disk, because the disk on node # hangs."
+		    : "No majority can write commands to disk, because the program on node # has "
+		    "not made the snapshot that its directory needs.";
 		why.number = blocker->nodeid;
 	} else if (view->active && view->electorate.founding) {
 		why.text = "The start waits until all replicas have the state.";
@@ -235,7 +275,7 @@ state_find(struct core *core, uint64_t now_ns)
 	if (core->member_count == 0)
 		return (struct why) { REPLICA_CONNECTING, core->why_absent, 0, false };
 	if (close_is_leaving(core))
-		return (struct why) { REPLICA_WAITING, "The replica closes.", 0, false };
+		return (struct why) { REPLICA_WAITING, "The replica is closing.", 0, false };
 	if (obstacle.text != nullptr) {
 		core->ready_ns = 0;
 		return obstacle;
@@ -243,8 +283,9 @@ state_find(struct core *core, uint64_t now_ns)
 	if (heard_ns != 0)
 		core->ready_ns = heard_ns + core->lease.length_ns;
 	if (now_ns < core->ready_ns && core->is_outvoted)
-		return (struct why) { REPLICA_WAITING, "A majority has had another digest than "
-		    "this replica. It waits until a majority has the same one.", 0, true };
+		return (struct why) { REPLICA_WAITING, "The digest of this replica has differed "
+		    "from that of a majority. It waits until a majority confirms its digest.",
+		    0, true };
 	if (now_ns < core->ready_ns)
 		return ready_explain(core);
 	return (struct why) { REPLICA_WAITING, core->why_waiting, 0, core->wait_alarms };
@@ -260,8 +301,8 @@ static void
 reason_print(struct core *core, const struct why *why)
 {
 	char *reason = core->status.reason;
-	const char *placeholders = why->text == core->why_warned ? "" : "#$";
-	const int len = (int) strcspn(why->text, placeholders);
+	const bool has_users_text = why->text == core->why_warned || why->text == core->why_waiting;
+	const int len = (int) strcspn(why->text, has_users_text ? "" : "#$");
 	const char *rest = why->text + len;
 
 	if (*rest == '#')

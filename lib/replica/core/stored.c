@@ -151,6 +151,6 @@ core_on_compaction_end(struct core *core, int error)
 	disk->compaction = COMPACTION_NONE;
 	if (error != 0 || !disk->rotten)
 		return;
-	core_note(core, "The directory was damaged, and is written anew.");
+	core_note(core, "The directory was damaged, and is being rewritten.");
 	disk->rotten = false;
 }

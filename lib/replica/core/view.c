@@ -229,8 +229,8 @@ history_enter(struct core *core, const struct verdict *verdict)
 		core_note(core, "An earlier state is LOST, and the replicas begin empty, because "
 		    "their option wait_if_lost is off.");
 	else if (core->start == REPLICA_START_OPERATOR && !verdict->replaces)
-		core_note(core, "A restart goes on from position %" PRIu64 " of node %" PRIu64 ". "
-		    "Commands that only absent replicas have are dropped.", core->view.start,
+		core_note(core, "A restart continues from position %" PRIu64 " of node %" PRIu64
+		    ". Commands that only absent replicas have are dropped.", core->view.start,
 		    verdict->source->nodeid);
 	if (gives && verdict->replaces) {
 		core->backup.index = core->log.end;
@@ -320,7 +320,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		return;
 	if (synced && (source->length != core->log.end
 	    || (verdict->replaces && core->backup.data == nullptr))) {
-		core_stop(core, "Another member of the group has answered in the name of this "
+		core_stop(core, "Another member of the group has answered with the id of this "
 		    "replica.");
 		return;
 	}

@@ -10,16 +10,21 @@
 
 #define NODES_TEXT_BYTES	52
 #define NODE_TEXT_BYTES		(sizeof ", 4294967295 and more.")
-#define NAME_SHOWN_MAX		40u
 
 struct node_list {
 	uint32_t count;
 	uint64_t nodeid[REPLICA_COUNT_MAX];
 };
 
+struct remedy {
+	const char *text;
+	const char *options;		/* of a restart after the text; NULL: there is none */
+};
+
 struct missing {			/* the nodes of the voters that have not answered */
 	struct node_list absent;
 	struct node_list empty;		/* only replicas without a state run there now */
+	struct node_list different;	/* the replica there has another directory now */
 	bool has_other_directory;	/* than the replica that runs on its node */
 	bool on_disk;			/* one of them can return after its end */
 };
@@ -66,6 +71,31 @@ node_is_listed(const struct core *core, uint64_t nodeid)
 	return core->node_count == 0 || core->node_count > REPLICA_COUNT_MAX;
 }
 
+static bool
+node_has_nonvoter(const struct round *round, const struct voters *voters, uint64_t nodeid)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		count += round->hello[i]->nodeid == nodeid;
+	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++) {
+		const struct hello *hello = round_hello(round, v->id);
+
+		count -= hello != nullptr && hello->nodeid == nodeid;
+	}
+	return count > 0;
+}
+
+static struct node_list *
+list_choose(struct missing *missing, const struct round *round, const struct voters *voters,
+    const struct voter *v)
+{
+	if (node_has_answered(round, v->nodeid) && !node_has_state(round, v->nodeid))
+		return &missing->empty;
+	return (v->traits & TRAIT_DISK) != 0 && node_has_nonvoter(round, voters, v->nodeid)
+	    ? &missing->different : &missing->absent;
+}
+
 /* When a log is elected, a new replica on the node of a voter takes its place. */
 static void
 voters_miss(struct missing *missing, const struct core *core, const struct voters *voters,
@@ -76,10 +106,7 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
 		if (round_hello(round, v->id) == nullptr
 		    && !(elected && node_has_answered(round, v->nodeid))) {
-			const bool is_empty = node_has_answered(round, v->nodeid)
-			    && !node_has_state(round, v->nodeid);
-
-			node_add(is_empty ? &missing->empty : &missing->absent, v->nodeid);
+			node_add(list_choose(missing, round, voters, v), v->nodeid);
 			missing->has_other_directory |= (v->traits & TRAIT_DISK) != 0
 			    && node_has_answered(round, v->nodeid);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
@@ -120,38 +147,56 @@ volumes_are_awaited(const struct core *core)
 	return false;
 }
 
-static const char *
+static struct remedy
 remedy_find(const struct core *core, const struct verdict *verdict, const struct missing *missing)
 {
 	const bool may_return = missing->absent.count > 0 && (missing->on_disk || !core->whole);
 
 	if (verdict->source != nullptr)
-		return missing->absent.count > 0 || core->member_count < core->count
-		    ? " Start the other replicas, or bring their nodes back." : "";
+		return (struct remedy) { missing->absent.count > 0
+		    || core->member_count < core->count
+		    ? " Start the other replicas, or bring their nodes back." : "", nullptr };
 	if (verdict->lacks == LACKS_DIRECTORY)
-		return " Start the others, or use corosync-replicatool salvage or restore.";
+		return (struct remedy) { " Start the others, or use corosync-replicatool salvage "
+		    "or restore.", nullptr };
 	if (verdict->lacks == LACKS_HISTORY)
-		return " Start the others, or use corosync-replicatool restore or restart.";
+		return (struct remedy) { " Start the others, restore a backup, or run", "" };
 	if (verdict->lacks != LACKS_VOTERS)
-		return "";
+		return (struct remedy) { "", nullptr };
 	/* An absent replica may have commands that a restart would drop. */
 	if (missing->empty.count > 0 && may_return)
-		return " Start the missing ones, or their nodes. If they are lost, use "
-		    "corosync-replicatool restart.";
+		return (struct remedy) { " Start the missing replicas. If they are lost, run", "" };
 	if (!core->whole)
-		return " Nodes are out of reach. Bring them back, or remove them from the cluster.";
+		return (struct remedy) { " Some nodes are unreachable. Bring them back, or remove "
+		    "them from the cluster.", nullptr };
 	if (round_count(&core->round, HELLO_DAMAGED) > 0)
-		return " A directory is damaged. If the others are lost, use "
-		    "corosync-replicatool restart.";
+		return (struct remedy) { " A directory is damaged. If the others are lost, run",
+		    "" };
 	if (volumes_are_awaited(core))
-		return " Check the paths and volumes. If these are lost, use "
-		    "corosync-replicatool restart.";
+		return (struct remedy) { " Check the paths and volumes. If these are lost, run",
+		    "" };
 	if (missing->has_other_directory)
-		return " Start them with their last directories, or else use "
-		    "corosync-replicatool restart.";
-	return missing->on_disk ? " Start them. If their directories are lost, use "
-	    "corosync-replicatool restart."
-	    : " If they have ended, use corosync-replicatool restart.";
+		return (struct remedy) { " Start them with their last directories, or else run",
+		    "" };
+	return (struct remedy) { missing->on_disk
+	    ? " Start them. If their directories are lost, run" : " If they have exited, run", "" };
+}
+
+/* The remedy must fit, so the last lists of nodes give way to it.  They also give way to the name
+ * of the replica, unless that does not fit even then. */
+static void
+advice_print(char text[REASON_BYTES], const struct core *core, const char *cause,
+    const char *nodes, const char *more_nodes, struct remedy remedy)
+{
+	for (int attempt = 0; attempt < 6; attempt++) {
+		const int len = snprintf(text, REASON_BYTES, "%s%s%s%s", cause,
+		    attempt % 3 < 2 ? nodes : "", attempt % 3 < 1 ? more_nodes : "", remedy.text);
+
+		if (len < (int) REASON_BYTES && (remedy.options == nullptr
+		    || reason_command_add(text, "restart", attempt < 3 ? core->settings.name : "",
+		    remedy.options)))
+			return;
+	}
 }
 
 static void
@@ -167,32 +212,28 @@ flagged_print(char text[NODES_TEXT_BYTES], const char *title, const struct round
 }
 
 static void
-choice_explain(char text[REASON_BYTES], const struct round *round, const struct hello *best)
+choice_explain(char text[REASON_BYTES], const struct core *core, const struct hello *best)
 {
-	const struct hello *rival = rival_find(round, best);
-	const unsigned int low = (unsigned int) least(best->nodeid, rival->nodeid);
-	const unsigned int high = (unsigned int) most(best->nodeid, rival->nodeid);
-	char nodes[NODES_TEXT_BYTES];
+	const struct hello *rival = rival_find(&core->round, best);
+	char cause[REASON_BYTES], nodes[NODES_TEXT_BYTES];
 
-	flagged_print(nodes, "Old directories", round, HELLO_OUTDATED);
-	if (nodes[0] != '\0')
-		(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories.%s Use "
-		    "the newer ones, or choose a history: corosync-replicatool restart NAME --node "
-		    "ID", low, high, nodes);
-	else
-		(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories, and no "
-		    "single majority decides. Start missing replicas, or choose one history: "
-		    "corosync-replicatool restart NAME --node ID", low, high);
+	flagged_print(nodes, "Old directories", &core->round, HELLO_OUTDATED);
+	(void) snprintf(cause, sizeof cause, "Nodes %u and %u have conflicting histories.",
+	    (unsigned int) least(best->nodeid, rival->nodeid),
+	    (unsigned int) most(best->nodeid, rival->nodeid));
+	advice_print(text, core, cause, nodes, "", (struct remedy) { nodes[0] != '\0'
+	    ? " Use newer ones, or choose a history:"
+	    : " Start any missing replicas, or choose a history:", " --node ID" });
 }
 
 static void
-outdated_explain(char text[REASON_BYTES], const struct round *round)
+outdated_explain(char text[REASON_BYTES], const struct core *core)
 {
 	char nodes[NODES_TEXT_BYTES];
 
-	flagged_print(nodes, "Old directories", round, HELLO_OUTDATED);
-	(void) snprintf(text, REASON_BYTES, "A restart or restore has replaced this state.%s Use "
-	    "the newer ones, or lose their commands with corosync-replicatool restart.", nodes);
+	flagged_print(nodes, "Old directories", &core->round, HELLO_OUTDATED);
+	advice_print(text, core, "A restart or restore has replaced this state.", nodes, "",
+	    (struct remedy) { " Use the newer ones, or lose their commands with", "" });
 }
 
 /* A restart would go on with that state, so the operator must hear of the other history first. */
@@ -219,32 +260,20 @@ copies_explain(char text[REASON_BYTES], const struct core *core)
 	flagged_print(nodes, "These are copies", &core->round, HELLO_COPY);
 	flagged_print(empty, "Empty", &core->round, HELLO_AWAITS);
 	if (volumes_are_awaited(core))
-		(void) snprintf(text, REASON_BYTES, "No majority.%s%s Mount their volumes. If "
-		    "these are lost, use corosync-replicatool restart.", nodes, empty);
+		advice_print(text, core, "No majority.", nodes, empty,
+		    (struct remedy) { " Mount their volumes. If these are lost, run", "" });
 	else
-		(void) snprintf(text, REASON_BYTES, "No majority: a copied directory, or one "
-		    "without replica.lock, has no vote.%s If all others have ended, use "
-		    "corosync-replicatool restart.", nodes);
+		advice_print(text, core, "No majority: a copy, or a directory without "
+		    "replica.lock, has no vote.", nodes, "",
+		    (struct remedy) { " If no others run, use", "" });
 }
 
 static void
 outvoted_explain(char text[REASON_BYTES], const struct hello *best)
 {
-	(void) snprintf(text, REASON_BYTES, "No majority, and the newest state here, on node %u, "
-	    "has had a wrong digest. Start the others, or restore a backup. A restart takes that "
-	    "state only with --force.", (unsigned int) best->nodeid);
-}
-
-/* Returns the name if it fits into a reason, and if a shell needs no quotes for it. */
-static const char *
-name_for_command(const char *name)
-{
-	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-	    "0123456789._-";
-
-	if (name == nullptr || name[0] == '-' || strlen(name) > NAME_SHOWN_MAX)
-		return "NAME";
-	return name[strspn(name, plain)] == '\0' ? name : "NAME";
+	(void) snprintf(text, REASON_BYTES, "No majority, and the newest reachable state, on node "
+	    "%u, has had a wrong digest. Start the others, or restore a backup. A restart takes "
+	    "that state only with --force.", (unsigned int) best->nodeid);
 }
 
 static const char *
@@ -263,38 +292,29 @@ loss_find(const struct core *core, const struct verdict *verdict)
 }
 
 static void
-loss_explain(char text[REASON_BYTES], const struct core *core, const struct verdict *verdict)
-{
-	(void) snprintf(text, REASON_BYTES, "%s To begin empty: corosync-replicatool restart %s "
-	    "--force", loss_find(core, verdict), name_for_command(core->settings.name));
-}
-
-static void
 absence_explain(char text[REASON_BYTES], const struct core *core, const struct verdict *verdict)
 {
 	static const char *const texts[] = {
 		[LACKS_ANSWERS] = "The replica waits for answers from a majority.",
-		[LACKS_VOTERS] = "No majority of the replicas that have the state is here.",
-		[LACKS_DIRECTORY] = "No replica here has a state, and a damaged directory has "
+		[LACKS_VOTERS] = "No majority with the state is reachable.",
+		[LACKS_DIRECTORY] = "No reachable replica has a state, and a damaged directory has "
 		    "lost one.",
 		[LACKS_MAJORITY] = "The restart waits for a majority of the replicas.",
-		[LACKS_EACH_NODE] = "No replica here has a state. The first start waits for a "
+		[LACKS_EACH_NODE] = "No reachable replica has a state. The first start waits for a "
 		    "replica on each node, unless the program states their count.",
-		[LACKS_REPLICAS] = "No replica here has a state. The first start waits for all "
-		    "replicas.",
+		[LACKS_REPLICAS] = "No reachable replica has a state. The first start waits for "
+		    "all replicas.",
 		[LACKS_MEMBER] = "A member of the group does not answer. It may have a state.",
-		[LACKS_NODES] = "No replica here has a state. The first start waits for all nodes "
-		    "of the cluster.",
-		[LACKS_HISTORY] = "This node has had another history, so the state here may be "
-		    "outdated.",
+		[LACKS_NODES] = "No reachable replica has a state. The first start waits for all "
+		    "nodes of the cluster.",
+		[LACKS_HISTORY] = "This node has had another history, so the reachable state may "
+		    "be outdated.",
 	};
 	const struct hello *best = verdict->source != nullptr ? verdict->source : verdict->best;
 	struct missing missing = { .absent.count = 0 };
 	const bool lacks_replicas = verdict->lacks == LACKS_EACH_NODE
 	    || verdict->lacks == LACKS_REPLICAS;
-	char nodes[NODES_TEXT_BYTES], empty[NODES_TEXT_BYTES];
-	const char *cause = texts[verdict->lacks], *remedy;
-	int len;
+	char nodes[NODES_TEXT_BYTES], present[2 * NODES_TEXT_BYTES];
 
 	for (int set = NEW; set <= OLD && best != nullptr; set++)
 		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != nullptr);
@@ -303,17 +323,15 @@ absence_explain(char text[REASON_BYTES], const struct core *core, const struct v
 			if (!node_has_answered(&core->round, core->nodes[i]))
 				node_add(&missing.absent, core->nodes[i]);
 	nodes_print(nodes, "Missing", &missing.absent);
-	nodes_print(empty, "Empty", &missing.empty);
 	if (lacks_replicas && volumes_are_awaited(core)) {
-		(void) snprintf(text, REASON_BYTES, "No replica here has the earlier state.%s "
+		(void) snprintf(text, REASON_BYTES, "No reachable replica has the earlier state.%s "
 		    "Start the others, and check that the volumes are mounted.", nodes);
 		return;
 	}
-	remedy = remedy_find(core, verdict, &missing);
-	len = snprintf(text, REASON_BYTES, "%s%s%s%s", cause, nodes, empty, remedy);
-	/* Long node ids must not displace the remedy. */
-	if (len >= (int) REASON_BYTES)
-		(void) snprintf(text, REASON_BYTES, "%s%s%s", cause, nodes, remedy);
+	nodes_print(present, "Empty", &missing.empty);
+	nodes_print(present + strlen(present), "Different directory", &missing.different);
+	advice_print(text, core, texts[verdict->lacks], nodes, present,
+	    remedy_find(core, verdict, &missing));
 }
 
 /* Prepares the reason for a wait after this round. */
@@ -337,13 +355,14 @@ status_explain(struct core *core, const struct verdict *verdict)
 		    "older than 0.5.0. This replica keeps its state, and waits until that one "
 		    "leaves. Restart that program with a newer library.", verdict->older_nodeid);
 	else if (core->awaits_choice)
-		choice_explain(text, &core->round, verdict->best);
+		choice_explain(text, core, verdict->best);
 	else if (core->awaits_force)
 		outvoted_explain(text, verdict->best);
 	else if (verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_RECORD)
-		loss_explain(text, core, verdict);
+		advice_print(text, core, loss_find(core, verdict), "", "",
+		    (struct remedy) { " To begin empty:", " --force" });
 	else if (is_outdated)
-		outdated_explain(text, &core->round);
+		outdated_explain(text, core);
 	else if (lacks_voters && survivor_may_be_old(core, verdict))
 		old_survivor_explain(text, verdict->best);
 	else if (lacks_voters && round_count(&core->round, HELLO_COPY) > 0)

@@ -367,9 +367,8 @@ store_done(struct store *store, struct core *core, uint64_t now_ns)
 void
 store_vanish(struct core *core)
 {
-	core_hold(core, REPLICA_CAUSE_VANISHED, "The directory was deleted, moved or covered, so "
-	    "this replica has left. Unless others have the state, keep it, and run "
-	    "corosync-replicatool backup NAME FILE --node %u", core->status.nodeid);
+	core_hold_for_backup(core, REPLICA_CAUSE_VANISHED, "The directory was deleted, moved or "
+	    "covered, so this replica has left. Unless others have the state, keep it, and run");
 }
 
 void

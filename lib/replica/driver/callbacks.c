@@ -166,7 +166,7 @@ batch_abandon(void *object)
 	struct replica *replica = object;
 
 	shell_lock(replica);
-	core_stop(&replica->core, "A callback has ended with an exception.");
+	core_stop(&replica->core, "A callback has thrown an exception.");
 	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
 	if (replica->core.offer.in_callback)
 		snapshot_end_here(replica, false);

@@ -311,8 +311,10 @@ error_explain(cs_error_t error)
 		return "There is no memory or descriptor for a connection to the daemon, or it has "
 		    "reached its client_limit.";
 	if (error == CS_ERR_VERSION)
-		return "The daemon is that of the distribution, which this library cannot use.";
-	return error == CS_ERR_TRY_AGAIN ? "The daemon is starting." : "No daemon runs.";
+		return "The running daemon is Corosync 3, but this library needs the cluster "
+		    "executive.";
+	return error == CS_ERR_TRY_AGAIN ? "The daemon is starting." : "The daemon corosync is not "
+	    "running on this node.";
 }
 
 /* The end of the earlier history may reach the daemon after this replica has connected. */

@@ -21,7 +21,8 @@ error_explain(int error)
 	if (error == -EWOULDBLOCK)
 		return "Another replica uses it";
 	if (error == -EMLINK)
-		return "No name is left for a replaced state. Move " STORE_KEPT_PREFIX "* away";
+		return "It has too many copies of replaced states. Move " STORE_KEPT_PREFIX "* "
+		    "away";
 	if (error == -EXDEV)
 		return "It belongs to replicas of another name, which corosync-replicatool inspect "
 		    "shows";
@@ -233,8 +234,9 @@ disk_reopen(struct replica *replica)
 		store_vanish(&replica->core);
 		return;
 	}
-	core_note(&replica->core, "The path leads to another directory now, which is read. The "
-	    "earlier one stays at position %" PRIu64 ".", replica->core.commit);
+	core_note(&replica->core, "The path now leads to another directory, which the replica "
+	    "reads instead. The earlier directory stays at position %" PRIu64 ".",
+	    replica->core.commit);
 	settings.note = nullptr;
 	core_init(loaded, &settings);
 	(void) pthread_mutex_unlock(&replica->lock);

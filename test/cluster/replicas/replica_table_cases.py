@@ -151,7 +151,7 @@ def no_dispatch(group):
     _, voter, _ = group.roles()
     group.wipe(voter)
     group.start(voter, options=["-D"])
-    group.shows("does not dispatch")
+    group.shows("has not called replica_dispatch")
     group.programs[voter].kill()
     group.start(voter)
     group.serve()
