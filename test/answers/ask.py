@@ -16,6 +16,7 @@ import record
 from calls import INFO, KINDS, NODE_IDS, STATUS
 from clients import (CHANGES, CURRENT, Cfg, Cmap, Cpg, Quorum, Ring, Votes, all_close, barrier,
                      group, nodes, running, settle)
+from dispatch import dispatching
 from record import Named, Out, note, quiet, scene_begin, until
 
 REQUEST, REGARDLESS, IMMEDIATE = range(3)
@@ -193,6 +194,9 @@ def changes():
     settle()
     state_ask()
     cfg.kill_node(3, b"why")
+    scene_begin("member of the stopping node")
+    Cpg(2, quiet).join(group(b"g"))
+    settle()
     step("no quorum", end, 2, shutdown, 2, REGARDLESS, 1)
     step("forced quorum", lambda: (votes.setexpected(1), quorum_await()))
     all_close()
@@ -200,6 +204,8 @@ def changes():
     opened = [kind(1) for kind in KINDS]
     stop(1)
     calls.unusable(*opened)
+    scene_begin("daemon gone, and finalized")
+    opened[0].context_get(Out("context:P"))
 
 
 def device():
@@ -284,7 +290,7 @@ def main():
     scene_begin("keys")
     for which in (0, 1):
         calls.keys_note(1, which)
-    for part in (calls.handles, calls.dispatching, calls.groups, calls.orders, calls.keys,
+    for part in (calls.handles, dispatching, calls.groups, calls.orders, calls.keys,
                  calls.nulls, calls.tracking, calls.supervision, changes, device, options, merge,
                  addresses):
         part()

@@ -8,14 +8,12 @@ import ctypes
 import faulthandler
 import os
 import resource
-import select
 import signal
 import struct
 import time
 
-from clients import (AGREED, ALL, BLOCKING, CHANGES, CHANGES_ONLY, CURRENT, NONBLOCKING, ONE, Cfg,
-                     Cmap, Cpg, Quorum, Ring, Votes, all_close, barrier, clients, enter, group,
-                     settle, vector)
+from clients import (AGREED, ALL, CHANGES, CHANGES_ONLY, CURRENT, NONBLOCKING, Cfg, Cmap, Cpg,
+                     Quorum, Ring, Votes, all_close, clients, enter, group, settle, vector)
 from record import (OK, PATIENCE_SECONDS, Named, Out, array, call, forked, functions, handle, note,
                     quiet, scene_begin, text, until)
 
@@ -162,32 +160,6 @@ def nulls():
                      status if status >= 0 else "crash")
 
 
-def dispatching():
-    """Each way to dispatch gets an event.  The last callback ends the connection."""
-    for kind, cause in ((Cpg, lambda c: c.mcast_joined(AGREED, vector(b"x"), 1)),
-                        (Cmap, lambda c: c.inc(b"d.count")),
-                        (Quorum, lambda c: c.trackstart(CURRENT)),
-                        (Votes, lambda c: c.trackstart(5, CURRENT))):
-        scene_begin("dispatch")
-        client, descriptor = kind(1), Out("opaque:i")
-        if kind is Cpg:
-            client.join(group(b"d"))
-        elif kind is Cmap:
-            client.set_uint8(b"d.count", 0)
-            client.track(b"d.count", 7)
-        client.fd_get(descriptor)
-        for way in (ONE, NONBLOCKING, ALL, BLOCKING):
-            settle()
-            cause(client)
-            barrier()
-            ready, _, _ = select.select([descriptor["opaque"]], [], [], 0)
-            note(client.prefix, "readable", bool(ready))
-            if way == BLOCKING:
-                client.hook = client.close
-            client.dispatch(way)
-            client.events_note()
-
-
 # --- libcpg ---
 
 def groups_list(cpg, kind, name):
@@ -220,10 +192,14 @@ def cpg_ask(cpg):
 
 
 def cpg_send(cpg):
-    for guarantee in range(4):
+    for guarantee in range(5):
         cpg.mcast_joined(guarantee, vector(b"kind ", b"", b"%d" % guarantee), 3)
+
+
+def cpg_send_in_place(cpg):
     out = Out("opaque:P")
-    cpg.zcb_alloc(100, out)
+    if not cpg.zcb_alloc(100, out):
+        return
     buffer = Named("buffer", ctypes.c_void_p(out["opaque"]))
     ctypes.memmove(out["opaque"], b"no copy", 7)
     cpg.zcb_mcast_joined(AGREED, buffer, 7)
@@ -234,8 +210,8 @@ def groups():
     scene_begin("no member")
     first, second, third, other = Cpg(1, model=1, flags=1), Cpg(2), Cpg(3, model=1), Cpg(1)
     cpg_ask(first)
-    first.mcast_joined(4, vector(b"x"), 1)
     cpg_send(first)
+    cpg_send_in_place(first)
     for name in (group(b"g"), group(b"g", 129)):
         Cpg(1).leave(name)
         clients[-1].close()
@@ -263,6 +239,9 @@ def groups():
     scene_begin("messages")
     cpg_send(first)
     settle()
+    scene_begin("zero copy")
+    cpg_send_in_place(first)
+    settle()
     scene_begin("sizes")
     for parts in ([], [b""], [b"0123456789" * 7000], [b"0123456789" * 120000]):
         second.mcast_joined(AGREED, vector(*parts), len(parts))
@@ -282,6 +261,10 @@ def groups():
     settle()
     scene_begin("wrong group")
     other.leave(group(b"h"))
+    settle()
+    other.mcast_joined(AGREED, vector(b"still a member"), 1)
+    settle()
+    first.membership_get(group(b"a"), Out(MEMBERS), Out("count:i", 128))
     all_close()
 
 

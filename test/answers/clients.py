@@ -64,7 +64,9 @@ class Client:
     """A connection.  client.join(...) calls PREFIX_join(handle, ...)."""
     prefix = ""
 
-    def __init__(self, node, how=call, **options):
+    def __init__(self, node, how=call, omitted=(), **options):
+        """The callbacks named in `omitted` are NULL.  With "table", their table is."""
+        self.omitted = omitted
         self.name, self.how, self.events, self.kept = f"n{node}", how, [], []
         self.hook = lambda: None
         self.out = Out("opaque:Q")
@@ -85,6 +87,8 @@ class Client:
             fields = dict(method(*arguments), own_handle=handle == self.out["opaque"])
             self.events.append((method.__name__, fields))
             self.hook()
+        if method.__name__ in self.omitted:
+            return 0
         self.kept.append(ctypes.CFUNCTYPE(None, u64, *types)(called))
         return ctypes.cast(self.kept[-1], pointer).value
 
@@ -105,9 +109,10 @@ class Client:
             clients.remove(self)
         self.finalize()
 
-
-def table(layout, *values):
-    return Named("callbacks", ctypes.create_string_buffer(struct.pack(layout, *values), 64))
+    def table(self, layout, *values):
+        if "table" in self.omitted:
+            return None
+        return Named("callbacks", ctypes.create_string_buffer(struct.pack(layout, *values), 64))
 
 
 class Cpg(Client):
@@ -118,8 +123,9 @@ class Cpg(Client):
         both = (self.callback(self.deliver, pointer, u32, u32, pointer, c_size_t),
                 self.callback(self.confchg, pointer, *[pointer, c_size_t] * 3))
         if model is None:
-            return self.how("cpg_initialize", self.out, table("PP", *both))
-        data = table("IPPPI", model, *both, self.callback(self.totem, Ring, u32, pointer), flags)
+            return self.how("cpg_initialize", self.out, self.table("PP", *both))
+        totem = self.callback(self.totem, Ring, u32, pointer)
+        data = self.table("IPPPI", model, *both, totem, flags)
         return self.how("cpg_model_initialize", self.out, model, data, 77)
 
     @staticmethod
@@ -145,7 +151,7 @@ class Cfg(Client):
 
     def connect(self):
         return self.how("corosync_cfg_initialize", self.out,
-                        table("P", self.callback(self.shutdown, u32)))
+                        self.table("P", self.callback(self.shutdown, u32)))
 
     def shutdown(self, flags):
         return dict(flags=flags)
@@ -181,8 +187,8 @@ class Quorum(Client):
         new = (self.callback(self.quorum, u32, Ring, u32, pointer),
                self.callback(self.nodelist, Ring, *[u32, pointer] * 3))
         if model is None:
-            return self.how("quorum_initialize", self.out, table("P", old), Out("type:I"))
-        data = table("IPP", model, *new) if model else table("IP", model, old)
+            return self.how("quorum_initialize", self.out, self.table("P", old), Out("type:I"))
+        data = self.table("IPP", model, *new) if model else self.table("IP", model, old)
         return self.how("quorum_model_initialize", self.out, model, data, Out("type:I"), 77)
 
     def state(self, quorate, number, count, members):
@@ -200,7 +206,7 @@ class Votes(Client):
     prefix = "votequorum"
 
     def connect(self):
-        return self.how("votequorum_initialize", self.out, table(
+        return self.how("votequorum_initialize", self.out, self.table(
             "PPP", self.callback(self.quorum, u64, u32, u32, pointer),
             self.callback(self.expected, u64, u32),
             self.callback(self.nodelist, u64, Ring, u32, pointer)))
