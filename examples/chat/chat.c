@@ -102,7 +102,7 @@ reason_text(uint32_t reason)
 	case CPG_REASON_NODEUP:
 		return "is here: its node came to us";
 	case CPG_REASON_PROCDOWN:
-		return "died";
+		return "is gone: its process or its daemon has exited";
 	default:	/* tidy: open set: a number from outside */
 		return "changed";
 	}

@@ -86,7 +86,7 @@ list_text(char *text, size_t room, const struct cpg_address *list, size_t count,
 	static const char *const reasons[] = {
 		[CPG_REASON_UNDEFINED] = "", [CPG_REASON_JOIN] = "(joined)",
 		[CPG_REASON_LEAVE] = "(left)", [CPG_REASON_NODEDOWN] = "(node down)",
-		[CPG_REASON_NODEUP] = "(node up)", [CPG_REASON_PROCDOWN] = "(process died)",
+		[CPG_REASON_NODEUP] = "(node up)", [CPG_REASON_PROCDOWN] = "(disconnected)",
 	};
 	size_t used = 0;
 

@@ -40,20 +40,20 @@ words_renew(struct daemon *d, bool again)
 	qb_loop_timer_handle timer;
 
 	if (r > 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The process that reports a crash of this "
-		    "daemon to the other nodes had ended, so there is another one.");
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The process that notifies the other nodes "
+		    "if this daemon crashes had exited, and was restarted.");
 	if (r >= 0)
 		return;
 	if (!again)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The process that reports a crash of this "
-		    "daemon to the other nodes has ended: %s.  Another one is started in %u s.  "
-		    "Until then the other nodes may notice a crash later.",
-		    r == -ECHILD ? "soon after it was started" : strerror(-r),
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The process that notifies the other nodes "
+		    "if this daemon crashes is not running: %s.  It is restarted in %u s.  Until "
+		    "then the other nodes may take longer to detect a crash.",
+		    r == -ECHILD ? "it exited soon after its start" : strerror(-r),
 		    (unsigned int) (LAST_WORDS_AGAIN_NS / 1000000000u));
 	if (qb_loop_timer_add(d->loop, QB_LOOP_LOW, LAST_WORDS_AGAIN_NS, d, on_words_again,
 	    &timer) < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "There is no memory to start that "
-		    "process again.");
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The daemon is out of memory, so it cannot "
+		    "restart the process for crash notifications.");
 }
 
 static int32_t

@@ -272,7 +272,7 @@ ipc_backlog_move(struct ipc_conn *conn, size_t bytes)
 		    .iov_len = head[1] };
 		r = ipc_ring_put(&conn->to_client, head[0], &iov, 1, 0);
 		if (r < 0 && r != -EAGAIN)
-			ipc_conn_garbage(conn, "tail of the event ring");
+			ipc_conn_garbage(conn, "read position of its event buffer");
 		if (r < 0)
 			return;
 		moved += HEAD_BYTES + head[1];

@@ -190,8 +190,8 @@ ipc_conn_garbage(struct ipc_conn *conn, const char *what)
 		return;
 	conn->server->stats.garbage_cut++;
 	conn->stats.garbage++;
-	ipc_log(conn->server, LOG_WARNING, "%s: client pid %d (uid %u) wrote garbage into its"
-	    " shared memory (%s); disconnecting it", conn->server->name, (int) conn->pid,
+	ipc_log(conn->server, LOG_WARNING, "%s: client pid %d (uid %u) wrote invalid data into its "
+	    "shared memory (%s); disconnecting it", conn->server->name, (int) conn->pid,
 	    (unsigned int) conn->uid, what);
 	ipc_cut(conn, /* drain= */ false);
 }
@@ -242,7 +242,7 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 	if (STAILQ_EMPTY(&conn->backlog))
 		r = ipc_ring_append(&conn->to_client, function, iov, count, 0);
 	if (r == -EBADMSG) {
-		ipc_conn_garbage(conn, "tail of the event ring");
+		ipc_conn_garbage(conn, "read position of its event buffer");
 		return -ENOBUFS;
 	}
 	if (r == -EAGAIN) {
@@ -341,7 +341,7 @@ conn_record(struct ipc_conn *conn, const struct ipc_ring_record *record)
 	int r;
 
 	if (record->len > IPC_RECORD_BYTES_MAX) {
-		ipc_conn_garbage(conn, "length of a record");
+		ipc_conn_garbage(conn, "length of a request");
 		return 0;
 	}
 	if (server->config.in_place && !is_call
@@ -361,7 +361,7 @@ conn_record(struct ipc_conn *conn, const struct ipc_ring_record *record)
 		return r;
 	ipc_ring_advance(&conn->to_daemon, record);
 	if (r < 0)
-		ipc_conn_garbage(conn, "content of a record");
+		ipc_conn_garbage(conn, "content of a request");
 	server->stats.records++;
 	conn->stats.requests++;
 	return 0;
@@ -426,7 +426,7 @@ conn_drain(struct ipc_conn *conn)
 		bytes += record.len;
 	}
 	if (r == -EBADMSG)
-		ipc_conn_garbage(conn, "ring to the daemon");
+		ipc_conn_garbage(conn, "its request buffer");
 	if (r == -EAGAIN && conn->state == IPC_CONN_CLOSING)
 		conn->drain_until = conn->to_daemon.at;		/* the client moved its head back */
 }

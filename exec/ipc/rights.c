@@ -65,8 +65,9 @@ ipc_foreign_close(struct ipc_server *server, int fd)
 	if (server->unclosed_told)
 		return;
 	server->unclosed_told = true;
-	ipc_log(server, LOG_WARNING, "%s: %s descriptors of clients are still to be closed: many"
-	    " clients left at once, or closing what a client passed takes long", server->name,
+	ipc_log(server, LOG_WARNING, "%s: %s descriptors of clients are still to be closed: many "
+	    "clients disconnected at once, or a descriptor that a client passed is slow to close",
+	    server->name,
 	    unclosed < 0 ? "too many" : "many");
 }
 

@@ -30,8 +30,9 @@ program_tell(struct ipc_server *server, pid_t pid)
 	for (char *p = program; *p != '\0'; p++)
 		if (*p < ' ' || *p == 0x7f)
 			*p = *p == '\n' ? '\0' : '?';
-	ipc_log(server, LOG_WARNING, "%s: process %d (%s) uses the lib%s of another corosync, "
-	    "which cannot talk to this daemon: install ours again and run ldconfig",
+	ipc_log(server, LOG_WARNING, "%s: process %d (%s) uses the lib%s of Corosync, which cannot "
+	    "connect to the cluster executive: reinstall the libraries of the cluster executive, "
+	    "and run ldconfig",
 	    server->name, (int) pid, program[0] != '\0' ? program : "ended", server->name);
 }
 
@@ -84,8 +85,9 @@ ipc_signpost_open(struct ipc_server *server)
 		return;
 	}
 	if (errno == EADDRINUSE)
-		ipc_log(server, LOG_WARNING, "%s: another corosync runs here, too; programs with "
-		    "its lib%s talk to that one", server->name, server->name);
+		ipc_log(server, LOG_WARNING, "%s: a Corosync daemon also runs on this machine; "
+		    "programs that use its lib%s connect to that daemon",
+		    server->name, server->name);
 	if (fd >= 0)
 		(void) close(fd);
 }

@@ -271,8 +271,9 @@ reader_tell(struct ipc_server *server)
 		return;
 	conn->slow_told = true;
 	server->slow_told = true;
-	ipc_log(server, LOG_WARNING, "%s: client pid %d (uid %u) reads its events more slowly than"
-	    " they come: %zu KiB are queued for it; everybody's sending is slowed down for it",
+	ipc_log(server, LOG_WARNING, "%s: client pid %d (uid %u) reads its events more slowly than "
+	    "they arrive: %zu KiB are queued for it; all senders in the cluster are slowed down "
+	    "for it",
 	    server->name, (int) conn->pid, (unsigned int) conn->uid, conn->backlog_bytes / 1024);
 	lag_tell(conn, false);
 }
@@ -288,7 +289,7 @@ conn_check(struct ipc_conn *conn)
 	    * ENOUGH_CHECKS / CHECKS;
 
 	if (used > conn->to_client.size || read < 0) {
-		ipc_conn_garbage(conn, "tail of the event ring");
+		ipc_conn_garbage(conn, "read position of its event buffer");
 		return;
 	}
 	(void) conn_look(conn, 0, 1);

@@ -142,7 +142,22 @@ client_look(struct client *client)
 		client_died(client);	/* nothing but hang-up or error was asked for */
 }
 
-/* The same, at most once a tick of the coarse clock: about 4 ms. */
+/* A sender looks at the socket only now and then, but at the shared word after each record. */
+static bool
+daemon_has_hung_up(const struct client *client)
+{
+	return client_is_dead(client)
+	    || __atomic_load_n(&client->page->hung_up, __ATOMIC_SEQ_CST) != 0;
+}
+
+bool
+client_is_lost(struct client *client)
+{
+	client_look(client);
+	return daemon_has_hung_up(client);
+}
+
+/* Calls client_look() at most once a tick of the coarse clock: about 4 ms. */
 static void
 client_look_sometimes(struct client *client)
 {
@@ -430,7 +445,7 @@ client_put(struct client *client, uint32_t function, const struct iovec *iov, si
 	(void) pthread_mutex_unlock(&client->send_lock);
 	if (r == -EAGAIN)
 		client_refused(client);
-	if (client_is_dead(client) || r == -EBADMSG)
+	if (daemon_has_hung_up(client) || r == -EBADMSG)
 		return CS_ERR_LIBRARY;
 	if (r == -EAGAIN)
 		return CS_ERR_TRY_AGAIN;

@@ -142,7 +142,7 @@ on_event(void *object, cmap_handle_t handle, const struct client_record *record)
 	if (cmap_event_decode(record, &event) == CS_OK)
 		track = cmap_track_use(object, event.head.cookie);
 	if (track == nullptr)
-		return CS_ERR_TRY_AGAIN;
+		return CS_OK;
 	new_value = (struct cmap_notify_value) { .type = event.head.new_type,
 	    .len = event.head.new_len, .data = event.new_data };
 	old_value = (struct cmap_notify_value) { .type = event.head.old_type,

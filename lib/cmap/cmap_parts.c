@@ -43,6 +43,8 @@ cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cma
 		return CS_ERR_INVALID_PARAM;
 	if (cmap == nullptr)
 		return CS_ERR_BAD_HANDLE;
+	if (client_is_lost(cmap->calls.session.client))
+		return CS_ERR_LIBRARY;
 	iteration = client_malloc(sizeof *iteration);
 	if (iteration == nullptr)
 		return CS_ERR_NO_MEMORY;

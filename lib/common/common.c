@@ -100,6 +100,5 @@ qb_to_cs_error(int result)
 cs_error_t
 hdb_error_to_cs(int res)
 {
-	return map_find(hdb_map, sizeof hdb_map / sizeof hdb_map[0],
-	    res < 0 && res != INT32_MIN ? -res : res);
+	return map_find(hdb_map, sizeof hdb_map / sizeof hdb_map[0], res == INT32_MIN ? -1 : -res);
 }

@@ -300,7 +300,7 @@ objects_began(struct confdb *confdb, confdb_handle_t handle, const struct reach 
 	struct confdb_object object;
 
 	if (first == 0 || notify == nullptr)
-		return false;
+		return first != 0;
 	memcpy(parent, reach->top, sizeof parent);
 	while (object_on_way(reach, parent, key, &object) && !confdb_is_closed(handle)) {
 		if (strlen(object.prefix) >= first)
@@ -335,7 +335,7 @@ objects_ended(struct confdb *confdb, confdb_handle_t handle, const struct reach 
 		confdb_object_forget(prefix);
 		memcpy(prefix, parent, sizeof prefix);
 	}
-	return notify != nullptr;
+	return true;
 }
 
 static bool
@@ -352,9 +352,11 @@ key_changed(struct confdb *confdb, confdb_handle_t handle, const struct reach *r
 	while (confdb_child(object.prefix, event->key, &object))
 		;
 	name = event->key + strlen(object.prefix);
-	if (notify == nullptr || confdb_is_closed(handle) || strcmp(name, CONFDB_MARK) == 0
+	if (confdb_is_closed(handle) || strcmp(name, CONFDB_MARK) == 0
 	    || (!reach->recursive && strcmp(object.prefix, reach->prefix) != 0))
 		return false;
+	if (notify == nullptr)
+		return true;
 	if (object.prefix[0] != '\0')
 		confdb_object_split(object.prefix, &object, parent);
 	if (confdb_value_convert(event->key,
@@ -375,10 +377,11 @@ reload_changed(const struct confdb *confdb, confdb_handle_t handle, const struct
 {
 	const confdb_reload_notify_fn_t notify = confdb->callbacks.confdb_reload_notify_fn;
 
-	if (event->head.new_len != 1 || notify == nullptr)
+	if (event->head.new_len != 1)
 		return false;
-	CLIENT_OUTSIDE(notify(handle, *(const uint8_t *) event->new_data != 0
-	    ? CONFDB_RELOAD_NOTIFY_START : CONFDB_RELOAD_NOTIFY_END));
+	if (notify != nullptr)
+		CLIENT_OUTSIDE(notify(handle, *(const uint8_t *) event->new_data != 0
+		    ? CONFDB_RELOAD_NOTIFY_START : CONFDB_RELOAD_NOTIFY_END));
 	return true;
 }
 
@@ -423,7 +426,7 @@ confdb_event(struct confdb *confdb, confdb_handle_t handle, const struct cmap_ev
 	}
 	(void) pthread_mutex_unlock(&confdb->lock);
 	if (track == nullptr)
-		return false;
+		return true;
 	return is_reload ? reload_changed(confdb, handle, event) :
 	    key_report(confdb, handle, &reach, event);
 }

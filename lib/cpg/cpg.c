@@ -125,11 +125,11 @@ say_open(struct cpg *cpg)
 	struct cpg_wire_opened opened;
 	cs_error_t error;
 
-	if (cpg->model.cpg_totem_confchg_fn != nullptr) {
+	if (cpg->model.cpg_totem_confchg_fn != nullptr)
 		open.flags = CPG_WIRE_WANT_TOTEM;
-		if ((cpg->model.flags & CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
-			open.flags |= CPG_WIRE_WANT_INITIAL;
-	}
+	/* A program may wait for that event although it has no callback for it. */
+	if ((cpg->model.flags & CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
+		open.flags = CPG_WIRE_WANT_TOTEM | CPG_WIRE_WANT_INITIAL;
 	if ((cpg->model.flags & CPG_MODEL_V1_ALLOW_BYPASS) != 0)
 		open.flags |= CPG_WIRE_ALLOW_BYPASS;
 	if ((cpg->model.flags & CPG_MODEL_V1_OBSERVE) != 0)
@@ -219,9 +219,9 @@ cpg_initialize(cpg_handle_t *handle, cpg_callbacks_t *callbacks)
 	return cpg_new(&v1, nullptr, handle);
 }
 
-/* This call makes the other members see a leave, not a death.  Afterwards this process can join
- * again with another handle at once.  A signal handler that has interrupted a call must do without
- * it, because half of a record may be in the ring. */
+/* After this call the daemon knows that the member is leaving, so a join with another handle does
+ * not fail with CS_ERR_EXIST.  A signal handler that has interrupted a call must do without it,
+ * because half of a record may be in the ring. */
 static void
 goodbye_say(struct cpg *cpg)
 {
@@ -337,6 +337,8 @@ cpg_local_get(cpg_handle_t handle, unsigned int *local_nodeid)
 		return CS_ERR_INVALID_PARAM;
 	if (cpg == nullptr)
 		return CS_ERR_BAD_HANDLE;
+	if (client_is_lost(cpg->session.client))
+		return CS_ERR_LIBRARY;
 	*local_nodeid = cpg->node_id;
 	return CS_OK;
 }

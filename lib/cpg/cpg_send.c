@@ -187,15 +187,17 @@ mcast(struct cpg *cpg, cpg_guarantee_t guarantee, const struct iovec *iov, unsig
 {
 	size_t total;
 
-	if (guarantee > CPG_TYPE_SAFE || (iov == nullptr && iov_len > 0) || iov_len > PARTS_MAX)
+	if ((iov == nullptr && iov_len > 0) || iov_len > PARTS_MAX)
 		return CS_ERR_INVALID_PARAM;
+	if (guarantee > CPG_TYPE_SAFE)
+		guarantee = CPG_TYPE_AGREED;
 	total = iov_total(iov, iov_len);
 	if (total == SIZE_MAX)
 		return CS_ERR_INVALID_PARAM;
 	if (total > CPG_WIRE_LARGE_BYTES_MAX)
 		return CS_ERR_TOO_BIG;
 	if (!cpg_is_joined(cpg))
-		return CS_ERR_NOT_EXIST;
+		return client_is_lost(cpg->session.client) ? CS_ERR_LIBRARY : CS_ERR_NOT_EXIST;
 	if (client_is_behind(cpg->session.client))
 		return CS_ERR_TRY_AGAIN;
 	if (total > CPG_WIRE_MESSAGE_BYTES_MAX)

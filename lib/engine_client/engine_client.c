@@ -23,7 +23,7 @@ struct connection {
 	void *context;
 };
 
-static struct client_handles handles = { .destroy = session_destroy };
+static struct client_handles handles = { .destroy = session_destroy, .closes_without_error = true };
 
 cs_error_t
 corosync_client_connect(corosync_client_handle_t *handle, const char *service,

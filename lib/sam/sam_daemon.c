@@ -170,7 +170,7 @@ const char *
 sam_daemon_outage_text(const struct sam_daemon *daemon)
 {
 	if (!daemon->welcome)
-		return "the daemon has ended";
+		return "the daemon has exited";
 	return daemon->ping.hung ? "the daemon did not answer" : "quorum was lost";
 }
 

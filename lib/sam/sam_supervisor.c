@@ -64,7 +64,8 @@ leave(struct supervisor *s, bool failed)
 	spare_end(s->dropped_pid);
 	spare_end(s->sentinel.pid);
 	sam_report_wait(s);
-	_exit(WIFEXITED(s->status) ? WEXITSTATUS(s->status) : 128 + WTERMSIG(s->status));
+	_exit(s->marked ? 0	/* A service manager must not restart the program either. */
+	    : WIFEXITED(s->status) ? WEXITSTATUS(s->status) : 128 + WTERMSIG(s->status));
 }
 
 static bool

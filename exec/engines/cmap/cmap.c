@@ -248,16 +248,45 @@ value_set(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *
 	return cmap->store->set(cmap->host, client->conn, ask->key, &value);
 }
 
+/* The store checks the rights before it refuses a value without a type.  So -EINVAL means that the
+ * client may remove the key. */
+static int
+removal_probe(struct cmap *cmap, const struct cmap_client *client, const char *key)
+{
+	static const struct cs_value none = { .type = CS_VALUE_NONE, .data = "" };
+
+	return cmap->store->set(cmap->host, client->conn, key, &none);
+}
+
+/* A key that is read-only gives -EACCES, even if it is also missing or has the wrong type. */
+static int
+refusal_choose(struct cmap *cmap, const struct cmap_client *client, const char *key, int r)
+{
+	return removal_probe(cmap, client, key) == -EACCES ? -EACCES : r;
+}
+
+/* The keys that clear statistics can be set, but have no value. */
+static int
+statistic_refusal(const char *key)
+{
+	static const char clear[] = STATS_PREFIX "clear.";
+
+	return strncmp(key, clear, sizeof clear - 1) == 0 ? -ENOTSUP : -EACCES;
+}
+
 static int
 value_delete(struct cmap *cmap, const struct cmap_client *client, const struct cmap_ask *ask)
 {
-	if (!cmap_map_has(ask->head.map, ask->key))
-		return ask->head.map == CMAP_MAP_STATS ? -EACCES : -ENOENT;
+	int r;
+
 	if (ask->head.map == CMAP_MAP_STATS)
-		return -EACCES;
+		return statistic_refusal(ask->key);
+	if (!cmap_map_has(ask->head.map, ask->key))
+		return -ENOENT;
 	if (cmap_begun_has(ask->key))
 		return cmap_begun_delete(cmap, client->conn, ask->key);
-	return cmap->store->remove(cmap->host, client->conn, ask->key);
+	r = cmap->store->remove(cmap->host, client->conn, ask->key);
+	return r == -ENOENT ? refusal_choose(cmap, client, ask->key, r) : r;
 }
 
 static int
@@ -278,7 +307,6 @@ value_create(struct cmap *cmap, const struct cmap_client *client, const struct c
 static int
 delete_all_check(struct cmap *cmap, const struct cmap_client *client, const char *prefix)
 {
-	static const struct cs_value none = { .type = CS_VALUE_NONE, .data = "" };
 	const char *key = "";
 	struct cs_value value;
 	size_t bytes = 0;
@@ -288,8 +316,7 @@ delete_all_check(struct cmap *cmap, const struct cmap_client *client, const char
 		bytes += sizeof(struct cmap_wire_change) + strlen(key) + value.len;
 		if (bytes > DELETE_ALL_BYTES_MAX)
 			return -E2BIG;
-		/* The store checks the rights before it refuses a value without a type. */
-		r = cmap->store->set(cmap->host, client->conn, key, &none);
+		r = removal_probe(cmap, client, key);
 		if (r != -EINVAL)
 			return r;
 	}
@@ -338,14 +365,14 @@ value_add(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 	int r;
 
 	if (ask->head.map == CMAP_MAP_STATS)
-		return -EACCES;
+		return statistic_refusal(ask->key);
 	if (!cmap_map_has(ask->head.map, ask->key))
 		return -ENOENT;
 	r = cmap->store->get(cmap->host, ask->key, &value);
+	if (r == 0 && !is_number(&value, /* untyped_too= */ ask->head.offset == 1))
+		r = -EINVAL;
 	if (r < 0)
-		return r;
-	if (!is_number(&value, /* untyped_too= */ ask->head.offset == 1))
-		return -EINVAL;
+		return refusal_choose(cmap, client, ask->key, r);
 	memcpy(number, value.data, value.len);
 	integer_add(number, value.len, (int32_t) ask->head.argument);
 	value.data = number;
@@ -501,7 +528,7 @@ cmap_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_
 	if (cmap_ends_deliver(cmap, data, len))
 		return;
 	cmap->ops->log(cmap->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
-	    " is of a later version, ignoring it", len, node_id);
+	    " is from a later version of the cluster executive, and is ignored", len, node_id);
 }
 
 static void
@@ -509,7 +536,7 @@ cmap_dump(void *instance)
 {
 	const struct cmap *cmap = instance;
 
-	cmap->ops->log(cmap->host, LOG_INFO, "%zu keys or prefixes are followed",
+	cmap->ops->log(cmap->host, LOG_INFO, "%zu keys or prefixes are tracked",
 	    cmap->tracker_count);
 }
 

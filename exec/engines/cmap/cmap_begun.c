@@ -390,8 +390,8 @@ name_refuse(struct cmap *cmap)
 	uint64_t *gaps = &cmap->begun.file[CMAP_BEGUN_NAMES].word[WORD_GAPS];
 
 	if ((le64toh(*gaps) & GAP_OVERFLOW) == 0)
-		cmap->ops->log(cmap->host, LOG_WARNING, "There is no room to record another name "
-		    "of replicas.  Remove unused ones with corosync-replicatool forget.");
+		cmap->ops->log(cmap->host, LOG_WARNING, "This node cannot record any more names of "
+		    "replicas.  Remove unused names with corosync-replicatool forget.");
 	*gaps |= htole64(GAP_OVERFLOW);
 	return -ENOSPC;
 }

@@ -423,7 +423,7 @@ static void
 call_finalize(struct cpg_engine *engine, struct cpg_client *client)
 {
 	if (client->local != nullptr)
-		local_depart(engine, client->local, CPG_REASON_LEAVE);
+		local_depart(engine, client->local, CPG_REASON_PROCDOWN);
 	cpg_reply(engine, client, CS_OK);
 }
 

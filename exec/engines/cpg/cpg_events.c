@@ -17,7 +17,7 @@ oversize_disconnect(struct cpg_engine *engine, const struct cpg_client *client,
 {
 	char why[96];
 
-	(void) snprintf(why, sizeof why, "%s of %zu bytes is more than its ring takes",
+	(void) snprintf(why, sizeof why, "%s of %zu bytes does not fit into its event buffer",
 	    function == CPG_EVENT_CONFCHG ? "a configuration" : "an event", len);
 	engine->ops->disconnect(engine->host, client->conn, why);
 }

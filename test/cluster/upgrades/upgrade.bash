@@ -229,7 +229,8 @@ released_ignored_nothing()
 	local logs
 	mapfile -t logs < <(find "$work" -name old.log -o -name mixed.log)
 	[ ${#logs[@]} -gt 0 ] && grep -q Members "${logs[@]}" &&
-		! grep -E 'Ignored a message|is of a later version|Malformed message' "${logs[@]}"
+		! grep -E -e 'Ignored a message|A message was ignored|[Mm]alformed message' \
+		    -e 'is (of|from) a later version' "${logs[@]}"
 }
 
 upgrade_finish()

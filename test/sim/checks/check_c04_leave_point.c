@@ -3,9 +3,9 @@
  *
  * C4, the point of leaving: after the change in which a member leaves, it gets no more callbacks.
  * The others get the true reason: the member left, its process died, or its node went.  It left if
- * it asked for that.  Its process died if the process or its connection ended.  A node goes at a
- * transitional configuration that does not contain it.  A process of such a node may still join in
- * that configuration, and then goes at the same place.
+ * it called cpg_leave().  Its process died if the process or its connection ended, also through
+ * cpg_finalize().  A node goes at a transitional configuration that does not contain it.  A process
+ * of such a node may still join in that configuration, and then goes at the same place.
  */
 #include <inttypes.h>
 
@@ -15,11 +15,11 @@ static bool
 c04_did(const struct session *s, uint32_t reason)
 {
 	if (reason == CPG_REASON_LEAVE)
-		return s->leave_called || s->joined_again;
+		return s->leave_called;
 	/* The end of a daemon closes its connections, too, and the others may still hear of
 	 * that. */
 	return reason == CPG_REASON_PROCDOWN
-	    && (s->cut || (s->end != SESSION_LIVE && s->end != SESSION_NEVER));
+	    && (s->cut || s->joined_again || (s->end != SESSION_LIVE && s->end != SESSION_NEVER));
 }
 
 /* Whether the process did what the reason says.  If the receiver has not seen it join, any

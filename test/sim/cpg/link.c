@@ -433,6 +433,12 @@ client_send(struct client *client, uint32_t function, const struct iovec *iov, s
 	return link_put(link_of(client), function, iov, count, IPC_CALL_RESERVE_BYTES);
 }
 
+bool
+client_is_lost(struct client *client)
+{
+	return link_dead(link_of(client));
+}
+
 unsigned int
 client_send_fill(struct client *client)
 {

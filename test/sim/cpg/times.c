@@ -11,6 +11,7 @@
 #include <corosync/quorum.h>
 
 #include "exec/base/assert.h"
+#include "exec/services/engines.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 
@@ -26,6 +27,7 @@ static struct scene {
 	uint32_t round, running;	/* The first `running` nodes have a daemon. */
 	bool sends, has_device;
 	uint64_t reloaded_ns;
+	uint32_t bursts, accepted;	/* Members of the last node are to send bursts, or have. */
 	struct seen {			/* by the programs of one node; times of the last events */
 		size_t members, quorate_nodes;
 		uint64_t first_ns;	/* of any message */
@@ -33,6 +35,8 @@ static struct scene {
 		uint64_t lease_ns;	/* when the leases of those outside the view end */
 		uint64_t gap_ns, call_ns;	/* the longest ones */
 		votequorum_ring_id_t ring;
+		uint32_t messages, messages_at_view;
+		uint32_t left[CPG_REASON_PROCDOWN + 1];	/* members, by reason */
 	} seen[NODES_MAX];
 } scene;
 static bool failed;
@@ -60,7 +64,10 @@ on_view(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_addr
 	const struct totem *totem = scene.sim->host[link_running()->host].totem;
 
 	(void) handle, (void) group, (void) members;
-	(void) left, (void) left_count, (void) joined, (void) joined_count;
+	(void) joined, (void) joined_count;
+	for (size_t i = 0; i < left_count; i++)
+		seen_here()->left[left[i].reason]++;
+	seen_here()->messages_at_view = seen_here()->messages;
 	seen_here()->members = member_count;
 	seen_here()->view_ns = scene.sim->now_ns;
 	if (totem != nullptr)
@@ -73,6 +80,7 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
     void *data, size_t len)
 {
 	(void) handle, (void) group, (void) node, (void) data, (void) len;
+	seen_here()->messages++;
 	if (seen_here()->first_ns == 0)
 		seen_here()->first_ns = scene.sim->now_ns;
 	if (pid != link_running()->pid)
@@ -99,6 +107,18 @@ on_nodes(votequorum_handle_t handle, uint64_t context, votequorum_ring_id_t ring
 	seen_here()->vote_ns = scene.sim->now_ns + VOTE_MS * MS_NS;
 }
 
+/* Most of it is still in the member's own buffer when the daemon begins to stop. */
+static void
+burst_send(cpg_handle_t group)
+{
+	static uint8_t data[1000];
+	const struct iovec iov = { .iov_base = data, .iov_len = sizeof data };
+
+	scene.bursts--;
+	for (uint32_t i = 0; i < 40 * scene.round; i++)
+		scene.accepted += cpg_mcast_joined(group, CPG_TYPE_AGREED, &iov, 1) == CS_OK;
+}
+
 static void
 member_life(struct client *client)
 {
@@ -116,6 +136,8 @@ member_life(struct client *client)
 	cs_assert(cpg_join(group, &name) == CS_OK);
 	while (cpg_dispatch(group, CS_DISPATCH_ALL) == CS_OK
 	    && quorum_dispatch(quorum, CS_DISPATCH_ALL) == CS_OK) {
+		if (scene.bursts > 0 && client->host == scene.running - 1)
+			burst_send(group);
 		if (scene.sends && scene.sim->now_ns >= next_ns) {
 			(void) cpg_mcast_joined(group, CPG_TYPE_AGREED, &iov, 1);
 			next_ns = scene.sim->now_ns + 5 * MS_NS;
@@ -337,6 +359,99 @@ node_ends(void)
 	scene_end();
 }
 
+/* The last daemon stops as exec/daemon/daemon_control.c does.  Returns how long that takes. */
+static uint64_t
+daemon_stop(void)
+{
+	struct sim *sim = scene.sim;
+	struct host *host = &sim->host[scene.running - 1];
+	const uint64_t begin_ns = sim->now_ns;
+	uint64_t took_ns;
+
+	for (;; sim_run_for(sim, MS_NS)) {
+		cpg_now_acting = cpg_node_of(sim, host->index);
+		took_ns = sim->now_ns - begin_ns;
+		if (took_ns >= SEC_NS || engines_let_leave(cpg_now_acting->engines, LEAVE_DRAIN))
+			break;
+	}
+	host_leave(sim, host);
+	scene.running--;
+	return took_ns;
+}
+
+static bool
+bursts_are_sent(struct sim *)
+{
+	return scene.bursts == 0;
+}
+
+/* The last of three nodes gets a second member. */
+static void
+stop_prepare(void)
+{
+	(void) scene_begin(3, false);
+	client_begin(2, ADMIN, member_life);
+	sim_run_for(scene.sim, SEC_NS);
+}
+
+static void
+bursts_send(void)
+{
+	scene.bursts = 2;
+	link_wake(client_at(2, MEMBER));
+	link_wake(client_at(2, ADMIN));
+	cs_assert(sim_run_until(scene.sim, bursts_are_sent, SEC_NS) && scene.accepted > 0);
+}
+
+static bool
+has_seen_no_departure(const struct seen *seen)
+{
+	return seen->left[CPG_REASON_PROCDOWN] + seen->left[CPG_REASON_NODEDOWN] == 0;
+}
+
+static void
+members_depart_at_stop(void)
+{
+	uint64_t took_ns;
+
+	stop_prepare();
+	bursts_send();
+	took_ns = daemon_stop();
+	sim_run_for(scene.sim, SEC_NS);
+	within("a stop, in which no local member sees a departure",
+	    has_seen_no_departure(&scene.seen[2]), took_ns, 50);
+	for (const struct seen *seen = scene.seen; seen < scene.seen + 2; seen++)
+		within("the quorum event after PROCDOWN, which follows all accepted messages",
+		    seen->left[CPG_REASON_PROCDOWN] == 2 && seen->messages_at_view == scene.accepted
+		    && seen->quorate_nodes == 2, seen->quorum_ns - seen->view_ns, 10);
+	scene_end();
+}
+
+/* The daemon is cut off, or another one pauses or is killed, a moment before the stop.  The
+ * wait ends 200 ms after the last delivery, which a repeated request for the token may bring. */
+static void
+stop_without_ring(uint32_t fault)
+{
+	const struct seen *seen = scene.seen;
+	struct sim *sim;
+	uint64_t took_ns;
+
+	stop_prepare();
+	sim = scene.sim;
+	if (fault == 0)
+		sim->host[2].island = 1;
+	else
+		(fault == 1 ? host_pause : host_kill)(sim, &sim->host[1]);
+	sim_run_for(sim, (scene.round - 1) * MS_NS);
+	bursts_send();
+	took_ns = daemon_stop();
+	sim_run_for(sim, 10 * SEC_NS);
+	within("a stop without a working ring", seen->members == (fault == 0 ? 2 : 1)
+	    && (seen->left[CPG_REASON_PROCDOWN] < 2 || seen->messages == scene.accepted)
+	    && (fault != 0 || seen->left[CPG_REASON_NODEDOWN] == 2), took_ns, 400);
+	scene_end();
+}
+
 /* The majority must wait until the lease of the other side has ended, but for nothing else. */
 static void
 node_is_cut_off(void)
@@ -431,6 +546,9 @@ times_main(void)
 	for (scene.round = 1; scene.round <= ROUNDS; scene.round++) {
 		client_dies();
 		node_ends();
+		members_depart_at_stop();
+		for (uint32_t fault = 0; fault < 3; fault++)
+			stop_without_ring(fault);
 		node_is_cut_off();
 		device_decides();
 		messages_pass_reloads();

@@ -488,10 +488,6 @@ trace_end(struct session *s, const struct cpg_event *event)
 		return;
 	s->end = (enum session_end) event->value;
 	s->end_ns = event->at_ns;
-	if (event->value == SESSION_FINALIZED && !s->leave_called) {
-		s->leave_called = true;
-		s->leave_ns = event->at_ns;
-	}
 }
 
 static void

@@ -289,7 +289,7 @@ START_TEST(errors_as_text_and_from_errno)
 	ck_assert_int_eq(qb_to_cs_error(-EPIPE), CS_ERR_LIBRARY);
 	ck_assert_int_eq(qb_to_cs_error(INT32_MIN), CS_ERR_LIBRARY);
 	ck_assert_int_eq(hdb_error_to_cs(0), CS_OK);
-	ck_assert_int_eq(hdb_error_to_cs(EMFILE), CS_ERR_NO_RESOURCES);
+	ck_assert_int_eq(hdb_error_to_cs(-EMFILE), CS_ERR_NO_RESOURCES);
 }
 END_TEST
 

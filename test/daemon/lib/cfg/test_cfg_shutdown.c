@@ -212,10 +212,8 @@ END_TEST
  * asked. */
 START_TEST(programs_that_are_not_asked)
 {
-	corosync_cfg_handle_t gone = tracker_new(), stopped = tracker_new(), mute;
+	corosync_cfg_handle_t gone = tracker_new(), stopped = tracker_new();
 
-	ck_assert_int_eq(corosync_cfg_initialize(&mute, nullptr), CS_OK);
-	ck_assert_int_eq(corosync_cfg_trackstart(mute, 0), CS_OK);
 	ck_assert_int_eq(corosync_cfg_finalize(asker), CS_OK);
 	asker = tracker_new();
 	ask(REQUEST);

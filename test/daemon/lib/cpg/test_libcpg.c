@@ -330,8 +330,6 @@ START_TEST(bad_arguments)
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, &hole, 1), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, huge, 2), CS_ERR_TOO_BIG);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, &over, 1), CS_ERR_TOO_BIG);
-	ck_assert_int_eq(cpg_mcast_joined(h, (cpg_guarantee_t) 4, nullptr, 0),
-	    CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_mcast_joined(h, CPG_TYPE_AGREED, &hole, 100000),
 	    CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cpg_iteration_initialize(h, (cpg_iteration_type_t) 0, nullptr, &iteration),
@@ -427,7 +425,8 @@ START_TEST(dispatch_flags)
 	/* cpg_finalize() in a callback ends a dispatch that would never return. */
 	seen.finalize = true;
 	ck_assert_int_eq(send_text(h, "end"), CS_OK);
-	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_OK);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_ERR_BAD_HANDLE);
+	ck_assert_uint_eq(seen.messages, 13);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_ERR_BAD_HANDLE);
 }
 END_TEST
@@ -626,7 +625,7 @@ START_TEST(reasons)
 	struct seen seen;
 	cpg_handle_t h = open_joined(&seen, "reasons");
 
-	for (int dies = 0; dies < 2; dies++) {
+	for (enum { LEAVES, FINALIZES, EXITS } way = LEAVES; way <= EXITS; way++) {
 		unsigned int changes = seen.changes;
 		pid_t child = fork();
 
@@ -634,14 +633,17 @@ START_TEST(reasons)
 			struct seen own;
 			cpg_handle_t mine = open_joined(&own, "reasons");
 
-			if (!dies)
+			if (way == LEAVES)
+				(void) cpg_leave(mine, &(struct cpg_name) { 7, "reasons" });
+			if (way != EXITS)
 				(void) cpg_finalize(mine);
 			_exit(own.members == 2 ? 0 : 1);
 		}
 		while (seen.changes < changes + 2)
 			ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
 		ck_assert_uint_eq(seen.members, 1);
-		ck_assert_uint_eq(seen.reason, dies ? CPG_REASON_PROCDOWN : CPG_REASON_LEAVE);
+		ck_assert_uint_eq(seen.reason,
+		    way == LEAVES ? CPG_REASON_LEAVE : CPG_REASON_PROCDOWN);
 		ck_assert_int_eq(waitpid(child, nullptr, 0), child);
 	}
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
