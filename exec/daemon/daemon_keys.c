@@ -111,6 +111,23 @@ setting_fill(const struct daemon *d, const struct config_key *row, const char *k
 	return kv_set_u32(d->store, shown, (uint32_t) number);
 }
 
+static int
+ports_fill(const struct daemon *d)
+{
+	char key[CS_STORE_KEY_MAX + 1];
+	int r = 0;
+
+	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
+		const uint64_t port = d->config.link[link].port;
+
+		(void) snprintf(key, sizeof key, "runtime.config.totem.interface.%" PRIu32
+		    ".mcastport", link);
+		if (config_has_link(&d->config, link) && port != CONFIG_UNSET)
+			r = kv_set_u16(d->store, key, (uint16_t) port);
+	}
+	return r;
+}
+
 int
 daemon_keys_effective(struct daemon *d)
 {
@@ -125,7 +142,7 @@ daemon_keys_effective(struct daemon *d)
 		for (uint32_t link = 0; r == 0 && config_change_name(row, link, key); link++)
 			if (row->scope != CONFIG_SCOPE_LINK || config_has_link(&d->config, link))
 				r = setting_fill(d, row, key);
-	return r;
+	return r < 0 ? r : ports_fill(d);
 }
 
 /* Which of the nodes we are, and at which address.  The 3.x generation has the address here with a
