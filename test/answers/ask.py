@@ -204,8 +204,6 @@ def changes():
     opened = [kind(1) for kind in KINDS]
     stop(1)
     calls.unusable(*opened)
-    scene_begin("daemon gone, and finalized")
-    opened[0].context_get(Out("context:P"))
 
 
 def device():

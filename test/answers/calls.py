@@ -198,8 +198,7 @@ def cpg_send(cpg):
 
 def cpg_send_in_place(cpg):
     out = Out("opaque:P")
-    if not cpg.zcb_alloc(100, out):
-        return
+    cpg.zcb_alloc(100, out)
     buffer = Named("buffer", ctypes.c_void_p(out["opaque"]))
     ctypes.memmove(out["opaque"], b"no copy", 7)
     cpg.zcb_mcast_joined(AGREED, buffer, 7)
