@@ -160,6 +160,9 @@ class Computer:
 
     _restart_lockspaces = _drbd
 
+    def _reboot_casualties(self, pids: list[int]) -> list[str]:
+        return ["run-1.service"] * (self.number == 2)
+
     def _pacemaker_sbd_failure(self) -> None:
         pass
 
@@ -291,6 +294,7 @@ class Command(Case):
     def test_a_dry_run_changes_nothing(self) -> None:
         self.assertNotRegex(self.reboot("--dry-run"), "^failed")
         self.assertIn("Would reboot the machine on n1", self.output.getvalue())
+        self.assertIn("reboot of n2, you must start run-1.service", self.output.getvalue())
         self.end_check([])
 
     def test_each_interruption_is_continued(self) -> None:
@@ -415,6 +419,22 @@ class Agent(Case):
             with patch.multiple(witness, BY_PATH=self.root, probe=probe,
                                 _bounded=lambda *words: (printed, "")):
                 self.assertEqual(witness._servers(path), expected)
+
+    def test_only_active_units_with_a_file_start_again(self) -> None:
+        def related(relations: str, unit: str = COROSYNC) -> set[str]:
+            return {COROSYNC, PACEMAKER, "idle", "transient"} if unit == COROSYNC else {unit}
+
+        def properties(names: list[str], keys: str) -> list[dict[str, str]]:
+            return [{"Id": name, "Transient": "yes" if name == "transient" else "no",
+                     "ActiveState": "inactive" if name == "idle" or "qnetd" in name else "active"}
+                    for name in names]
+
+        with patch.multiple(agent.units, related=related, properties=properties), \
+                patch.object(replicas, "units_of", lambda pid: [APP] * (pid == 7)):
+            self.assertEqual(agent._services([7, 8]),
+                             {APP: False, COROSYNC: False, PACEMAKER: True})
+            self.assertEqual(agent._casualties([7, 8]),
+                             ["transient", "the replica with the process id 8"])
 
     def test_only_a_reboot_that_has_begun_leaves_its_unit(self) -> None:
         unit = self.root / "rejoin.service"

@@ -35,17 +35,30 @@ def _state() -> tuple[str, bool]:
         or command("systemctl", "is-active", DELAY_UNIT).returncode == 0)
 
 
-def _services(pids: list[int]) -> dict[str, bool]:
-    """Returns the cluster's active services, and whether each stops with Pacemaker.
+def _active(pids: list[int]) -> dict[str, bool]:
+    """Returns the cluster's active services, and whether each has a unit file.
 
     The pids are those of replicas, whose units need no relation to corosync.
     """
     names = {*units.related(f"WantedBy,{units.STOP_WITH}"), "corosync-qnetd.service",
              *(name for pid in pids for name in replicas.units_of(pid))}
-    followers = units.related(units.STOP_WITH, "pacemaker.service")
-    return {unit["Id"]: unit["Id"] in followers
+    return {unit["Id"]: unit["Transient"] == "no"
             for unit in units.properties(sorted(names), "ActiveState,Transient")
-            if unit["ActiveState"] == "active" and unit["Transient"] == "no"}
+            if unit["ActiveState"] == "active"}
+
+
+def _services(pids: list[int]) -> dict[str, bool]:
+    """Returns those that the next boot can start, and whether each stops with Pacemaker."""
+    followers = units.related(units.STOP_WITH, "pacemaker.service")
+    return {name: name in followers for name, has_file in _active(pids).items() if has_file}
+
+
+def _casualties(pids: list[int]) -> list[str]:
+    """Names the programs that the next boot cannot start."""
+    active = _active(pids)
+    return [*(name for name, has_file in active.items() if not has_file),
+            *(f"the replica with the process id {pid}" for pid in pids
+              if active.keys().isdisjoint(replicas.units_of(pid)))]
 
 
 def _unit_files() -> tuple[Path, Path]:
@@ -89,5 +102,6 @@ def requests(agent: Agent) -> Requests:
     journal = agent.directory / JOURNAL_FILE
     return {"reboot": lambda services, is_last: _reboot(journal, services, is_last),
             "reboot_state": _state, "reboot_services": _services,
+            "reboot_casualties": _casualties,
             "reboot_journal_read": lambda: text_read(journal),
             "reboot_journal_write": lambda text: text_write(journal, text, 0o600)}

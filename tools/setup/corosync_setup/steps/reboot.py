@@ -117,6 +117,9 @@ class Reboot(Restart):
         if left := pacemaker.unmanaged(self.host):
             raise Refusal(Check.UNMANAGED_RESOURCE, f"The reboot of {self.host.name} would stop "
                           f"{', '.join(left)}, which Pacemaker does not manage now. {MANAGE_FIRST}")
+        for name in self.host.call("reboot_casualties", plan.workload.replica_pids(self.number)):
+            say(f"Warning: After the reboot of {self.host.name}, you must start {name} yourself, "
+                "because it has no unit file.")
 
     def dangers(self, plan: Plan, before: Picture) -> list[Danger]:
         found = self.leave.dangers(plan, before)
