@@ -87,6 +87,7 @@ struct engines {
 	bool open_wanted;		/* all active: open the application queue */
 	bool held;			/* clients wait for the synchronisation */
 	bool was_ready;
+	uint64_t start_overdue_ns;	/* 0: the daemon has had to wait for its address */
 	bool has_started;		/* ready() was called */
 	struct pmxcfs_wait pmxcfs;
 	bool quiet;			/* this ring is not told in the log */

@@ -12,11 +12,16 @@
 #include <syslog.h>
 
 #include <corosync/ipc/link.h>
+#include <corosync/util/units.h>
 
+#include "exec/os/clock.h"
 #include "exec/services/engines_internal.h"
 #include "exec/stats/stats.h"
 
 #define PATH_BYTES	4096u
+
+/* The first ring usually takes 0.2 s.  The tools retry for 5 s, so they outlast this time. */
+constexpr uint64_t FIRST_RING_NS = 4 * SEC_NS;
 
 /* An engine that is wrong costs its own service only.  When the system is short of something, it
  * may be any engine: then we do not start, rather than run without one that is needed. */
@@ -183,7 +188,7 @@ module_take(struct engines *set, const char *path, void *module)
 	struct cs_host *host = nullptr;
 
 	if (set->count == SYNC_ENGINES_MAX)
-		refuse(set, path, "there are 32 engines already, the most that a ring can have");
+		refuse(set, path, "the limit of 32 engines is reached");
 	else
 		host = host_new(set, path, module);
 	if (host == nullptr)
@@ -253,7 +258,7 @@ socket_taken(struct engines *set, const char *engine)
 
 	(void) ipc_name(name, sizeof name, engine, set->config.instance);
 	engines_log(set, "SERV", LOG_ERR, "engine %s does not start: another process listens at "
-	    "its socket @corosync.ipc/%s. End that process ('ss -xlp' shows which it is), then "
+	    "its socket @corosync.ipc/%s. Stop that process ('ss -xlp' shows which it is), then "
 	    "start again.", engine, name);
 	set->fatal = -EADDRINUSE;
 }
@@ -443,6 +448,8 @@ engines_new(const struct engines_config *config, struct engines **ret_engines)
 	if (set == nullptr)
 		return -ENOMEM;
 	set->config = *config;
+	if (!engines_have_no_ring(set))
+		set->start_overdue_ns = shell_now_ns() + FIRST_RING_NS;
 	set->quorum = (struct cs_quorum) { .size = sizeof set->quorum,
 	    .quorate = !engines_have_no_ring(set) };
 	sources = sources_of(set);

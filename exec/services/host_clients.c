@@ -18,6 +18,17 @@
 
 #define DENIED_PAUSE_NS	(10 * SEC_NS)	/* between two log lines about it */
 
+/* All services open at the same moment, because programs wait for one and then use another.  An
+ * administrator must still be able to inspect a daemon that cannot finish its start. */
+static bool
+is_open_to(const struct cs_host *host, uid_t uid)
+{
+	if (host->set->was_ready)
+		return true;
+	return uid == 0 && (host->engine.flags & CS_ENGINE_ALWAYS) != 0
+	    && shell_now_ns() >= host->set->start_overdue_ns;
+}
+
 static int
 on_authorise(void *argument, uid_t uid, gid_t gid, pid_t pid)
 {
@@ -28,17 +39,13 @@ on_authorise(void *argument, uid_t uid, gid_t gid, pid_t pid)
 		/* Any user can try this often, and must not fill the log. */
 		if (!limiter_due(&host->denied, shell_now_ns(), DENIED_PAUSE_NS))
 			return -EACCES;
-		engines_log(set, "IPC", LOG_WARNING, "denied connection to %s: process %ld of user"
-		    " %ld is neither the daemon's user nor in uidgid{} (%u more since the last"
-		    " such line)", host->engine.name, (long) pid, (long) uid,
+		engines_log(set, "IPC", LOG_WARNING, "denied connection to %s: process %ld of user "
+		    "%ld is not permitted; add the user to the uidgid section of corosync.conf (%u "
+		    "similar lines were suppressed)", host->engine.name, (long) pid, (long) uid,
 		    host->denied.left_out_count);
 		return -EACCES;
 	}
-	if (!host->begun)
-		return -EAGAIN;
-	if (set->was_ready || (uid == 0 && (host->engine.flags & CS_ENGINE_ALWAYS) != 0))
-		return 0;
-	return -EAGAIN;
+	return host->begun && is_open_to(host, uid) ? 0 : -EAGAIN;
 }
 
 static int
@@ -113,6 +120,9 @@ on_record(void *argument, struct ipc_conn *conn, uint32_t function, const void *
 		return 0;
 	}
 	if (!turns_admit(&host->set->turns, account)) {
+		if (!engines_have_no_ring(host->set)
+		    && totem_app_wanted(host->set->config.totem) > 0)
+			stats_client_turn_ended(conn);
 		host->set->config.wake(host->set->config.host);	/* the queue may have room */
 		return -EAGAIN;
 	}

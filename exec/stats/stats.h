@@ -52,6 +52,8 @@ struct stats *stats_free(struct stats *stats);
 /* A program connected to an engine.  Returns 0 or -ENOMEM. */
 int stats_client_add(struct stats *stats, uint16_t service_id, struct ipc_conn *conn);
 void stats_client_remove(struct stats *stats, struct ipc_conn *conn);
+/* Its message only waits for the next turn, although the queue of the ring has room. */
+void stats_client_turn_ended(struct ipc_conn *conn);
 /* Updates the keys of the members after a regular configuration. */
 void stats_members(struct stats *stats, const struct cs_configuration *configuration);
 /* The same after a change of the node list, which has new addresses or lacks nodes that left. */

@@ -24,6 +24,7 @@ struct client {
 	uint16_t service_id;
 	struct ipc_conn *conn;
 	char name[NAME_BYTES];
+	uint64_t turn_ends;		/* refusals that were no sign of overload */
 };
 
 static const char *const common_prefix[] = {
@@ -41,7 +42,7 @@ count_of(const void *of, size_t at)
 /* The values that are not simply a counter. */
 struct derived {
 	uint64_t queued, is_queueing, unread_bytes, is_refused, service_id, process_id;
-	uint64_t sent_late;		/* events that had to wait before */
+	uint64_t overloads;
 };
 
 static uint64_t
@@ -54,9 +55,9 @@ derived_value(const void *of, size_t at)
 		.is_queueing = stats->queued > 0,
 		.unread_bytes = ipc_conn_unread_bytes(client->conn),
 		.is_refused = ipc_conn_is_refused(client->conn),
+		.overloads = stats->refusals - client->turn_ends,
 		.service_id = client->service_id,
 		.process_id = (uint64_t) ipc_conn_pid(client->conn),
-		.sent_late = stats->waits > stats->queued ? stats->waits - stats->queued : 0,
 	};
 
 	return stats_counter_at(&now, at);
@@ -86,17 +87,17 @@ total(const void *of, size_t at)
 static const struct stats_row rows_3[] = {
 	COUNT("dispatched", events),
 	DERIVED("flow_control", CS_VALUE_UINT32, is_refused),
-	COUNT("flow_control_count", refusals),
+	DERIVED("flow_control_count", CS_VALUE_UINT64, overloads),
 	COUNT("invalid_request", garbage),
-	COUNT("overload", refusals),
+	DERIVED("overload", CS_VALUE_UINT64, overloads),
 	TEXT("procname"),
 	DERIVED("queued", CS_VALUE_UINT32, queued),
 	DERIVED("queueing", CS_VALUE_INT32, is_queueing),
-	COUNT("recv_retries", refusals),
+	DERIVED("recv_retries", CS_VALUE_UINT64, overloads),
 	COUNT("requests", requests),
 	COUNT("responses", replies),
 	COUNT("send_retries", waits),
-	DERIVED("sent", CS_VALUE_UINT32, sent_late),
+	{ "sent", CS_VALUE_UINT32, count_of, offsetof(struct ipc_conn_stats, events) },
 	DERIVED("unread_bytes", CS_VALUE_UINT64, unread_bytes),
 };
 
@@ -104,12 +105,12 @@ static const struct stats_row rows_1[] = {
 	DERIVED("client_pid", CS_VALUE_UINT32, process_id),
 	COUNT("dispatched", events),
 	DERIVED("flow_control", CS_VALUE_UINT32, is_refused),
-	COUNT("flow_control_count", refusals),
+	DERIVED("flow_control_count", CS_VALUE_UINT64, overloads),
 	COUNT("invalid_request", garbage),
 	TEXT("name"),
-	COUNT("overload", refusals),
+	DERIVED("overload", CS_VALUE_UINT64, overloads),
 	DERIVED("queue_size", CS_VALUE_UINT64, queued),
-	COUNT("recv_retry_count", refusals),
+	DERIVED("recv_retry_count", CS_VALUE_UINT64, overloads),
 	COUNT("requests", requests),
 	COUNT("responses", replies),
 	COUNT("sem_retry_count", bell_retries),
@@ -344,14 +345,24 @@ stats_client_remove(struct stats *stats, struct ipc_conn *conn)
 }
 
 void
+stats_client_turn_ended(struct ipc_conn *conn)
+{
+	((struct client *) ipc_conn_entry(conn))->turn_ends++;
+}
+
+void
 stats_clients_clear(struct stats *stats)
 {
 	struct map_entry *entry = map_after(&stats->clients[STATS_3], "", /* equal= */ true);
 
 	stats->closed_base = 0;
 	stats->closed_base = total(stats, offsetof(struct ipc_stats, closed));
-	for (; entry != nullptr; entry = map_after(&stats->clients[STATS_3], entry->key, false))
-		ipc_conn_stats_clear(client_of(entry, STATS_3)->conn);
+	for (; entry != nullptr; entry = map_after(&stats->clients[STATS_3], entry->key, false)) {
+		struct client *client = ipc_conn_entry(client_of(entry, STATS_3)->conn);
+
+		ipc_conn_stats_clear(client->conn);
+		client->turn_ends = 0;
+	}
 }
 
 /* All connections are closed by now. */
