@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * corosync-keygen: makes the secret key of a cluster.  The options and the first lines of output
- * are those of the known tool of that name.  The file appears complete or not at all, and a key
- * that is there is only replaced with --force: nodes with different keys ignore each other.
+ * corosync-keygen: makes the secret key of a cluster.  The options and the output are those of
+ * Corosync 3.  The file appears complete or not at all.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -22,26 +21,25 @@
 #define BYTES_MIN	128u
 #define BYTES_DEFAULT	256u
 #define BYTES_MAX	4096u
-#define KEY_EXISTS	"there is a key already; --force replaces it, and then all nodes need " \
-	"the new one"
+#define EXIT_NO_FILE	2	/* the key file cannot be created */
 
 static struct {
 	const char *file, *source;	/* NULL: the kernel's random numbers */
 	size_t bytes;
-	bool force;
+	bool replaces;			/* the file has a key already */
 } options = { .file = KEY_FILE, .bytes = BYTES_DEFAULT };
 
 static void
 usage(FILE *to)
 {
-	fprintf(to, "usage: " PROGRAM " [-k FILE] [-s BYTES] [-r SOURCE] [--force] [-h]\n"
-	    "Makes the secret key that encrypts the messages between the nodes of a cluster.\n"
-	    "  -k FILE    write it there; default: " KEY_FILE "\n"
-	    "  -s BYTES   its size, from %u to %u; default: %u\n"
-	    "  -r SOURCE  take the random numbers from this file or device\n"
-	    "  -l         accepted for compatibility, without effect\n"
-	    "  --force    replace a key that is there already\n"
-	    "  -h, --help print this and exit\n", BYTES_MIN, BYTES_MAX, BYTES_DEFAULT);
+	fprintf(to, "usage: " PROGRAM " [-k FILE] [-s BYTES] [-r SOURCE] [-l] [-h]\n"
+	    "Generates the secret key that encrypts the traffic between the nodes of a cluster.\n"
+	    "  -k, --key-file FILE       write this file; default: " KEY_FILE "\n"
+	    "  -s, --size BYTES          the size, from %u to %u; default: %u\n"
+	    "  -r, --random-file SOURCE  read the random data from this file or device\n"
+	    "  -l, --less-secure         accepted for compatibility, without effect\n"
+	    "  -h, --help                print this and exit\n", BYTES_MIN, BYTES_MAX,
+	    BYTES_DEFAULT);
 }
 
 static int
@@ -63,8 +61,9 @@ target_find(char real[PATH_MAX])
 	if (stat(options.file, &status) < 0)
 		return 0;
 	if (!S_ISREG(status.st_mode))
-		return fail(options.file, "this is no regular file");
-	return options.force ? 0 : fail(options.file, KEY_EXISTS);
+		return fail(options.file, "it is not a regular file");
+	options.replaces = status.st_size > 0;
+	return 0;
 }
 
 static int
@@ -109,23 +108,6 @@ content_write(int fd, const uint8_t *key)
 	return fchmod(fd, S_IRUSR) < 0 || fsync(fd) < 0 ? -1 : 0;
 }
 
-/* Gives the new file its name.  Without --force it fails if there is one, also one that has
- * appeared meanwhile. */
-static int
-name_give(const char *new)
-{
-	if (options.force)
-		return rename(new, options.file);
-	if (renameat2(AT_FDCWD, new, AT_FDCWD, options.file, RENAME_NOREPLACE) == 0)
-		return 0;
-	if (errno != EINVAL && errno != ENOSYS)
-		return -1;
-	/* Some file systems cannot do that. */
-	if (link(new, options.file) < 0)
-		return -1;
-	return unlink(new);
-}
-
 static int
 key_write(const uint8_t *key)
 {
@@ -139,9 +121,9 @@ key_write(const uint8_t *key)
 		return fail(options.file, strerror(errno));
 	r = content_write(fd, key);
 	if (r == 0)
-		r = name_give(new);
+		r = rename(new, options.file);
 	if (r < 0) {
-		(void) fail(options.file, errno == EEXIST ? KEY_EXISTS : strerror(errno));
+		(void) fail(options.file, strerror(errno));
 		(void) unlink(new);
 	}
 	(void) close(fd);
@@ -170,7 +152,11 @@ static int
 options_parse(int argc, char **argv)
 {
 	static const struct option names[] = {
-		{ "force", no_argument, nullptr, 'f' }, { "help", no_argument, nullptr, 'h' },
+		{ "key-file", required_argument, nullptr, 'k' },
+		{ "size", required_argument, nullptr, 's' },
+		{ "random-file", required_argument, nullptr, 'r' },
+		{ "less-secure", no_argument, nullptr, 'l' },
+		{ "force", no_argument, nullptr, 'l' }, { "help", no_argument, nullptr, 'h' },
 		{ nullptr, 0, nullptr, 0 },
 	};
 	int option;
@@ -185,7 +171,6 @@ options_parse(int argc, char **argv)
 		case 'r':
 		case 'm': options.source = optarg; break;
 		case 'l': break;
-		case 'f': options.force = true; break;
 		case 'h': usage(stdout); return 1;
 		default: usage(stderr); return -1;	/* tidy: open set: getopt's characters */
 		}
@@ -209,10 +194,15 @@ main(int argc, char **argv)
 	printf("Corosync Cluster Engine Authentication key generator.\n"
 	    "Gathering %zu bits for key from %s.\n", options.bytes * 8,
 	    options.source == nullptr ? "/dev/urandom" : options.source);
-	if (target_find(real) < 0 || source_read(key) < 0)
+	if (target_find(real) < 0)
+		return EXIT_NO_FILE;
+	if (source_read(key) < 0)
 		return EXIT_FAILURE;
 	printf("Writing corosync key to %s.\n", options.file);
 	r = key_write(key);
 	explicit_bzero(key, sizeof key);
-	return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+	if (r == 0 && options.replaces)
+		fprintf(stderr, PROGRAM ": the previous key was replaced; all nodes need the new "
+		    "one\n");
+	return r < 0 ? EXIT_NO_FILE : EXIT_SUCCESS;
 }
