@@ -117,3 +117,33 @@ totem_path(const struct totem *t, uint32_t node_id, uint32_t link)
 		return t->peer[slot].paths.link[link].shown;
 	return path_show(&t->routing, &t->peer[slot].paths, link);
 }
+
+/* A token that is repeated goes over all links, and only tests those that are not in use. */
+static bool
+token_link_is_used(const struct totem *t, uint32_t link, uint32_t sender)
+{
+	uint32_t slot = peer_slot(t, sender);
+
+	if (!totem_is_running(t) || slot == NO_SLOT)
+		return false;
+	if (slot == SELF)
+		slot = t->current->slot[ring_next(t->current)];
+	return links_has(t->peer[slot].paths.route, link);
+}
+
+enum frame_use
+totem_frame_use(const struct totem *t, uint32_t link, const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+
+	/* The checksum is left to totem_datagram(). */
+	if (wire_open(data, len, /* sealed= */ true, &header) != TOTEM_ACCEPTED)
+		return FRAME_PING;
+	if (header.type == WIRE_DATA || header.type == WIRE_BUNDLE)
+		return FRAME_DATA;
+	if (header.type == WIRE_TOKEN)
+		return token_link_is_used(t, link, header.sender) ? FRAME_DATA : FRAME_PING;
+	if (header.type == WIRE_PROBE && len >= TOTEM_FRAME_BYTES_NARROW)
+		return FRAME_PMTU;
+	return header.type == WIRE_PROBE_ACK ? FRAME_PONG : FRAME_PING;
+}
