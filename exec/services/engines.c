@@ -53,11 +53,12 @@ engines_dump(struct engines *set)
 	for (size_t i = 0; i < set->count; i++) {
 		const struct ipc_stats *s = ipc_server_stats(set->host[i]->server);
 
-		engines_log(set, "IPC", LOG_NOTICE, "%s: clients %" PRIu64 ", closed %" PRIu64
-		    ", refused %" PRIu64 "; calls %" PRIu64 " records %" PRIu64 " events %" PRIu64
-		    ", doorbells sent %" PRIu64 " received %" PRIu64 "; waiting %" PRIu64
-		    " bytes, ring slowed %" PRIu64 " times, cut off for slowness %" PRIu64
-		    ", for garbage %" PRIu64, set->host[i]->engine.name, s->active, s->closed,
+		engines_log(set, "IPC", LOG_NOTICE, "%s: clients %" PRIu64 ", closed %" PRIu64 ", "
+		    "refused %" PRIu64 "; calls %" PRIu64 " messages %" PRIu64 " events "
+		    "%" PRIu64 ", wakeups sent %" PRIu64 " received %" PRIu64 "; queued "
+		    "%" PRIu64 " bytes, senders throttled %" PRIu64 " times, disconnected as too "
+		    "slow %" PRIu64 ", for invalid requests %" PRIu64,
+		    set->host[i]->engine.name, s->active, s->closed,
 		    s->refused, s->requests, s->records, s->events, s->doorbells_tx,
 		    s->doorbells_rx, s->backlog_bytes, s->congestions, s->slow_cut,
 		    s->garbage_cut);
@@ -154,7 +155,7 @@ activated(struct engines *set)
 	engines_spare_tell(set);
 	if (!set->quiet || !set->was_ready)
 		engines_log(set, "MAIN", LOG_NOTICE, "Completed service synchronization, ready to "
-		    "provide service%s.", set->quorum.quorate ? "" : " when there is quorum");
+		    "provide service.");
 	set->was_ready = true;
 	start_look(set);
 }
@@ -323,8 +324,8 @@ barrier_delivered(struct engines *set, const struct totem_output *output)
 		    "or does not have it.  Both nodes work, but install the same version soon.",
 		    output->origin, service);
 	else if (note == SYNC_NOTE_MALFORMED)
-		engines_log(set, "SYNC", LOG_WARNING, "node %u sent a barrier that is no barrier",
-		    output->origin);
+		engines_log(set, "SYNC", LOG_WARNING, "Node %u sent an invalid synchronisation "
+		    "message, which is ignored.", output->origin);
 	drive(set);
 }
 

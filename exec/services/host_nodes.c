@@ -305,9 +305,11 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 	}
 	links_ignore(set->config.links, node_ids, count);
 	if (count == 0)
-		engines_log(set, "NET", LOG_NOTICE, "all nodes are heard again");
+		engines_log(set, "NET", LOG_NOTICE, "Packets from all nodes are accepted again.");
 	for (size_t i = 0; i < count; i++)
 		engines_log(set, "NET", LOG_NOTICE,
-		    "node %u is ignored by administrative command", node_ids[i]);
+		    "All packets to and from node %u are dropped until "
+		    "corosync-cfgtool --hear-all.",
+		    node_ids[i]);
 	return 0;
 }

@@ -277,8 +277,8 @@ engines_quorum(struct engines *set)
 	set->quorum_is_new = false;
 	if (set->quorum.provider == nullptr && !set->no_quorum_told) {
 		set->no_quorum_told = true;
-		engines_log(set, "QUORUM", LOG_NOTICE, "No quorum provider is configured, so each "
-		    "part of a divided cluster continues; see votequorum(5).");
+		engines_log(set, "QUORUM", LOG_NOTICE, "No quorum provider is configured, so every "
+		    "partition of a split cluster provides service; see votequorum(5).");
 	}
 	quorum_tell(set, /* all= */ true);
 }

@@ -24,7 +24,7 @@ engines_bypass_refusal(const struct engines *set, uint32_t node_id)
 	bool quorum_allows = set->quorum.provider == nullptr && config->quorum_provider[0] == '\0';
 
 	if (config->bypass == 0)
-		return "the key totem.bypass says no";
+		return "totem.bypass is set to no";
 	for (size_t i = 0; i < set->count; i++) {
 		const struct cs_host *host = set->host[i];
 
@@ -32,7 +32,7 @@ engines_bypass_refusal(const struct engines *set, uint32_t node_id)
 			return host->spare.why;
 		quorum_allows |= host->is_provider && host->spare.was_set;
 	}
-	return quorum_allows ? nullptr : "the quorum provider does not say which members it needs";
+	return quorum_allows ? nullptr : "the quorum provider does not support it";
 }
 
 void

@@ -85,7 +85,8 @@ silences_set(void *silences, const char *key, const struct cs_value *)
 	if (strcmp(key, PREFIX "clear") != 0)
 		return -EACCES;
 	silences_clear(silences);
-	log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "A program has cleared the longest silences.");
+	log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "A program has cleared the statistics of "
+	    "unresponsive nodes (stats.silences).");
 	return 0;
 }
 

@@ -25,6 +25,7 @@ struct cfg_links_page {
 
 struct cfg_nodes {		/* all nodes, and the links to some of them */
 	char transport[CFG_TRANSPORT_LEN];
+	bool is_udp;
 	size_t count;
 	struct cfg_wire_node node[NODES_MAX];
 	size_t link_count;
@@ -79,6 +80,7 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 		if (error != CS_OK)
 			break;
 		memcpy(nodes->transport, page->head.transport, sizeof nodes->transport);
+		nodes->is_udp = page->head.is_udp != 0;
 		for (uint32_t i = 0; i < page->head.count && nodes->count < NODES_MAX; i++)
 			nodes->node[nodes->count++] = page->node[i];
 		if (!page->head.more || nodes->count == NODES_MAX)
@@ -177,7 +179,7 @@ status_char(const struct cfg_nodes *nodes, const struct cfg_wire_link *link)
 	return (char) ('0' + (link->flags & (CFG_WIRE_ENABLED | CFG_WIRE_CONNECTED)));
 }
 
-/* Writes the own address and the status of one link.  Returns false if there is no such link. */
+/* Writes the name and the status of one link.  Returns false if there is no such link. */
 static bool
 ring_describe(const struct cfg_nodes *nodes, uint32_t number, char name[CFG_MAX_HOST_LEN],
     char status[NODES_MAX + 1])
@@ -192,9 +194,11 @@ ring_describe(const struct cfg_nodes *nodes, uint32_t number, char name[CFG_MAX_
 			continue;
 		status[len] = status_char(nodes, link);
 		if (status[len++] == 'n')
-			(void) snprintf(name, CFG_MAX_HOST_LEN, "%s", link->address);
+			(void) snprintf(name, CFG_MAX_HOST_LEN, "%u %s", number, link->address);
 	}
 	status[len] = '\0';
+	if (nodes->is_udp)
+		memcpy(status, "OK", sizeof "OK");
 	return len > 0;
 }
 

@@ -33,7 +33,7 @@ cat > "$work/wanted" << 'END'
 three members
 two members
 three again
-Local node ID 3, transport udpu
+Local node ID 3, transport knet
 node 3 runs
 compiled and run
 alice 5.00

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include <corosync/cfg.h>
 #include <corosync/corotypes.h>
@@ -38,6 +39,9 @@ struct row {
 	const char *with;		/* the actions that it modifies */
 	size_t nodeids_max;		/* the argument has up to so many node ids */
 	bool offline;			/* the action needs no daemon */
+	/* As in Corosync 3, the action ignores further words, or other actions ignore the
+	 * modifier.  That would be dangerous for -k and -H. */
+	bool is_lenient;
 };
 
 static unsigned int nodeids[NODES_MAX];		/* in the argument of the action */
@@ -74,6 +78,17 @@ health_get(struct cluster *cluster)
 	(void) cmap_finalize(stats);
 }
 
+/* The daemon treats knet, which is the default, as udpu.  Scripts expect the name in the file. */
+static const char *
+transport_shown(const char *running)
+{
+	char *configured = reason_get("totem.transport");
+	const bool is_knet = configured == nullptr || strcasecmp(configured, "udpu") != 0;
+
+	free(configured);
+	return is_knet && strcmp(running, "udpu") == 0 ? "knet" : running;
+}
+
 static bool
 cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 {
@@ -89,10 +104,11 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 		    &cluster->link_count, cluster->link);
 	if (cluster->link_count > NODES_MAX * CFG_MAX_LINKS)
 		cluster->link_count = NODES_MAX * CFG_MAX_LINKS;
-	if (error == CS_OK)
+	if (error == CS_OK) {
 		health_get(cluster);
-	if (error == CS_OK)
 		cluster->silence = long_silence_get();
+		cluster->transport_shown = transport_shown(cluster->transport);
+	}
 	patience_end();
 	if (error != CS_OK) {
 		trouble_say(error, "Could not get the state of the nodes");
@@ -245,7 +261,7 @@ do_shutdown(corosync_cfg_handle_t handle)
 		error = CS_OK;		/* it ended meanwhile */
 	return order_end(error, error == CS_ERR_BUSY
 	    ? "Could not shutdown: a program objects, and the log names it; --force stops the "
-	    "daemon all the same" : error == CS_ERR_EXIST
+	    "daemon anyway" : error == CS_ERR_EXIST
 	    ? "Could not shutdown: another request still waits for the programs' answers"
 	    : "Could not shutdown");
 }
@@ -288,33 +304,37 @@ do_reload(corosync_cfg_handle_t handle)
 
 static const struct row rows[] = {
 	{ "-s", "status", nullptr, "this node's id, transport, links and the peers on them",
-	    .act = do_status },
-	{ "-b", "brief", nullptr, "one line a link", .with = "-s" },
-	{ "-i", "if", "LINK", "this link only, by number or address", .with = "-s" },
+	    .act = do_status, .is_lenient = true },
+	{ "-b", "brief", nullptr, "one line for each link", .with = "-s", .is_lenient = true },
+	{ "-i", "if", "LINK", "this link only, by number or address", .with = "-s or -n",
+	    .is_lenient = true },
 	{ "-n", "nodes", nullptr, "the other nodes that are reachable, and the links to them",
-	    .act = do_status },
-	{ "-a", "address", "NODEID", "addresses of a node", .act = do_addresses, .nodeids_max = 1 },
-	{ "--json", "json", nullptr, "for programs", .with = "-s or -n" },
+	    .act = do_status, .is_lenient = true },
+	{ "-a", "address", "NODEID", "addresses of a node", .act = do_addresses, .nodeids_max = 1,
+	    .is_lenient = true },
+	{ "--json", "json", nullptr, "print JSON", .with = "-s or -n" },
 	{ "-L", "reopen", nullptr, "open the log files again, after they were rotated",
-	    .act = do_reopen },
-	{ "-R", "reload", nullptr, "read corosync.conf again on all nodes", .act = do_reload },
-	{ "--patience", "patience", "SECONDS", "all members tolerate long pauses for this time",
+	    .act = do_reopen, .is_lenient = true },
+	{ "-R", "reload", nullptr, "read corosync.conf again on all nodes", .act = do_reload,
+	    .is_lenient = true },
+	{ "--patience", "patience", "SECONDS", "extend the failure timeout of all members for this "
+	    "time",
 	    .act = do_patience },
 	{ "-k", "kill", "NODEID", "stop the daemon of a node, so that it leaves the cluster",
 	    .act = do_kill, .nodeids_max = 1 },
 	{ "-H", "shutdown", nullptr, "stop the daemon of this machine, if no program objects",
 	    .act = do_shutdown },
-	{ "--force", "force", nullptr, "ignore objections, or skip the probes",
-	    .with = "-H or -R" },
+	{ "--force", "force", nullptr, "ignore objections, or do not test new paths",
+	    .with = "-H or -R", .is_lenient = true },
 	{ "-l", "load", "SERVICE", "load a service engine into the daemon of this machine",
 	    .act = do_service },
 	{ "-u", "unload", "SERVICE", "unload it", .act = do_service },
 	{ "-v", .argument = "VERSION", .with = "-l or -u" },
-	{ "-r", .act = do_nothing, .offline = true },
+	{ "-r", .act = do_nothing, .offline = true, .is_lenient = true },
 	{ "-c", .argument = "TYPE", .act = do_nothing, .offline = true },
-	{ "--ignore", "ignore", "ID[,ID]", "be deaf and mute to these nodes (to test applications)",
+	{ "--ignore", "ignore", "ID[,ID]", "drop all packets to and from these nodes, for tests",
 	    .act = do_ignore, .nodeids_max = NODES_MAX },
-	{ "--hear-all", "hear-all", nullptr, "take --ignore back", .act = do_ignore },
+	{ "--hear-all", "hear-all", nullptr, "undo --ignore", .act = do_ignore },
 	{ "-h", "help", .help = "this text" },
 };
 #define ROW_COUNT	(sizeof rows / sizeof rows[0])
@@ -368,7 +388,7 @@ nodeids_parse(const char *text, const char *option, size_t max)
 	nodeid_count = 0;
 	for (;;) {
 		errno = 0;
-		value = *at >= '0' && *at <= '9' ? strtoul(at, &end, 10) : 0;
+		value = strchr(at, '-') == nullptr ? strtoul(at, &end, 10) : 0;
 		if (value == 0 || errno != 0 || value > UINT32_MAX
 		    || (*end != '\0' && *end != ',')) {
 			(void) fprintf(stderr, "%s %s: a node id is a number from 1 to %u\n",
@@ -417,7 +437,7 @@ static bool
 options_fit(void)
 {
 	for (size_t i = 0; i < ROW_COUNT; i++) {
-		if (arguments[i] == nullptr || rows[i].with == nullptr
+		if (arguments[i] == nullptr || rows[i].with == nullptr || rows[i].is_lenient
 		    || (action != nullptr && strstr(rows[i].with, action->name) != nullptr))
 			continue;
 		(void) fprintf(stderr, "%s goes with %s\n", rows[i].name, rows[i].with);
@@ -427,15 +447,15 @@ options_fit(void)
 		(void) fprintf(stderr, "--json or -b, not both\n");
 		return false;
 	}
-	if (action == nullptr)
-		usage(stderr);
-	return action != nullptr;
+	return true;
 }
 
 /* Fills the arguments of getopt_long(), which begin as zeros. */
 static void
 getopt_fill(char *letters, struct option *longs)
 {
+	/* Corosync 3 lacks --ignore, so this is its abbreviation of --if. */
+	*longs++ = (struct option) { .name = "i", .has_arg = required_argument, .val = 'i' };
 	for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
 		if (row->long_name != nullptr)
 			*longs++ = (struct option) { .name = row->long_name, .val = row_code(row),
@@ -451,7 +471,7 @@ getopt_fill(char *letters, struct option *longs)
 int
 main(int argc, char **argv)
 {
-	static struct option longs[ROW_COUNT + 1];
+	static struct option longs[ROW_COUNT + 2];
 	static char letters[2 * ROW_COUNT + 1];
 	corosync_cfg_handle_t handle;
 	int code, status;
@@ -465,14 +485,17 @@ main(int argc, char **argv)
 		if (!option_take(code))
 			return 1;
 	}
-	/* Scripts write "-s 0", and the 3.x generation ignores that word. */
-	if (optind < argc && given("-s") == nullptr) {
+	if (optind < argc && action != nullptr && !action->is_lenient) {
 		(void) fprintf(stderr, "Unknown argument %s\nTry corosync-cfgtool -h\n",
 		    argv[optind]);
 		return 1;
 	}
 	if (!options_fit())
 		return 1;
+	if (action == nullptr) {
+		usage(stdout);
+		return 0;
+	}
 	if (action->offline)
 		return action->act(0);
 	if (!library_check("corosync-cfgtool", "libcfg.so.7") || !connect_daemon(&handle))

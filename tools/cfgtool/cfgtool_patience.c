@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * corosync-cfgtool --patience: all members tolerate the long silence for a while.
+ * corosync-cfgtool --patience: all members use the extended timeout for a while.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -44,7 +44,8 @@ long_silence_print(struct long_silence silence)
 		return;
 	if (localtime_r(&until, &parts) != nullptr)
 		(void) strftime(date, sizeof date, "%F %T %Z", &parts);
-	(void) printf("Patience: a node may be silent for %" PRIu32 " ms, until %s%s\n", silence.ms,
+	(void) printf("Extended timeout: the failure timeout is %" PRIu32 " ms until %s%s\n",
+	    silence.ms,
 	    date, until + 1 < time(nullptr) ? " and until all members answer" : "");
 }
 
@@ -52,12 +53,12 @@ static void
 failure_say(cs_error_t error, const char *why)
 {
 	if (error == CS_ERR_TIMEOUT)
-		(void) fprintf(stderr, "Patience is not confirmed, because %s.  The request "
-		    "stays.\n", why);
+		(void) fprintf(stderr, "The extended timeout is not confirmed, because %s.  The "
+		    "request stays in effect.\n", why);
 	else if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, "Patience is refused, because %s.\n", why);
+		(void) fprintf(stderr, "The extended timeout is refused, because %s.\n", why);
 	else
-		trouble_say(error, "Could not ask for patience");
+		trouble_say(error, "Could not request the extended timeout");
 }
 
 int
@@ -81,7 +82,7 @@ cfgtool_patience(corosync_cfg_handle_t handle, const char *text)
 	if (error != CS_OK)
 		failure_say(error, why);
 	else if (seconds == 0)
-		(void) printf("Patience has ended.\n");
+		(void) printf("The extended timeout has ended.\n");
 	else
 		long_silence_print(silence);
 	return error == CS_OK ? 0 : 1;

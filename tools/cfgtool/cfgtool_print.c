@@ -106,10 +106,13 @@ static void
 status_health(const struct health *health)
 {
 	char line[HEALTH_LINE_BYTES];
+	bool has_degraded = false;
 
 	for (size_t at = 0; health_line(health, &at, line);)
 		(void) puts(line);
-	if (health->bypass_off[0] != '\0')
+	for (size_t i = 0; i < health->count; i++)
+		has_degraded |= health->node[i].sick != 0;
+	if (has_degraded && health->bypass_off[0] != '\0')
 		(void) printf("The bypass is off, because %s.\n", health->bypass_off);
 }
 
@@ -117,7 +120,7 @@ void
 status_text(const struct cluster *cluster, bool brief)
 {
 	(void) printf("Local node ID %u, transport %s\n", cluster->local->nodeid,
-	    cluster->transport);
+	    cluster->transport_shown);
 	for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
 		if (!is_shown(cluster, number))
 			continue;
@@ -137,10 +140,8 @@ status_text(const struct cluster *cluster, bool brief)
 void
 nodes_text(const struct cluster *cluster)
 {
-	const bool several = (cluster->shown & (cluster->shown - 1)) != 0;
-
 	(void) printf("Local node ID %u, transport %s\n", cluster->local->nodeid,
-	    cluster->transport);
+	    cluster->transport_shown);
 	for (size_t i = 0; i < cluster->count; i++) {
 		const corosync_cfg_node_t *node = &cluster->node[i];
 
@@ -155,8 +156,6 @@ nodes_text(const struct cluster *cluster)
 			(void) printf("   LINK: %u udp (%s->%s)%s%s mtu: %u\n", number,
 			    link->local_address, link->address, link->enabled ? " enabled" : "",
 			    link->connected ? " connected" : "", link->mtu);
-			if (several && link->in_use)
-				(void) printf("      in use\n");
 			remarks("      ", node, link);
 		}
 		(void) putchar('\n');

@@ -20,6 +20,7 @@ struct long_silence {
 
 struct cluster {
 	char transport[CFG_TRANSPORT_LEN];
+	const char *transport_shown;		/* as corosync.conf names it */
 	size_t count;
 	corosync_cfg_node_t node[NODES_MAX];
 	const corosync_cfg_node_t *local;	/* one of them */

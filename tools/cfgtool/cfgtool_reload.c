@@ -81,5 +81,5 @@ cfgtool_reload(corosync_cfg_handle_t handle, bool is_forced)
 	else
 		trouble_say(error, "Could not reload configuration");
 	free(reason);
-	return 1;
+	return (int) error;
 }

@@ -9,12 +9,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include <corosync/util/text.h>
 #include "tools/cmapctl/cmapctl.h"
 #include "tools/common/library.h"
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
-
-#define LATENCY_KEYS	"stats.latency."
 
 enum action { SHOW, GET, SET, DELETE, DELETE_PREFIX, LOAD, FOLLOW, FOLLOW_PREFIX, CLEAR };
 
@@ -28,6 +27,7 @@ struct options {
 	const char *file;
 	const char **word;		/* keys, prefixes, or a key with its type and value */
 	int word_count;
+	bool lists_latency;
 };
 
 static void
@@ -37,15 +37,15 @@ usage(FILE *to)
 	    "       corosync-cmapctl [-b] [-q] [--json] [-m MAP] -g KEY...  show these\n"
 	    "       corosync-cmapctl -s KEY TYPE VALUE                        set a key\n"
 	    "       corosync-cmapctl -d KEY...                                delete keys\n"
-	    "       corosync-cmapctl -D PREFIX...       delete all keys that begin so\n"
+	    "       corosync-cmapctl -D PREFIX...       delete all keys with these prefixes\n"
 	    "       corosync-cmapctl -p FILE            set and delete the keys that FILE names\n"
 	    "       corosync-cmapctl [-b] [--json] [-m MAP] -t KEY...         follow changes\n"
-	    "       corosync-cmapctl [-b] [--json] [-m MAP] -T PREFIX...    keys that begin so\n"
+	    "       corosync-cmapctl [-b] [--json] [-m MAP] -T PREFIX...    follow prefixes\n"
 	    "       corosync-cmapctl -C knet|ipc|totem|schedmiss|all          clear statistics\n"
 	    "  -b       show binary values\n"
 	    "  -q       show values only\n"
 	    "  -m MAP   icmap (configuration and state, the default) or stats\n"
-	    "  --json   show it for programs\n"
+	    "  --json   print JSON\n"
 	    "  -h       this text\n"
 	    "TYPE is i8 i16 i32 i64, u8 u16 u32 u64, flt, dbl, str or bin; the VALUE of bin is\n"
 	    "the name of a file, or - for standard input.  A line of FILE is KEY TYPE VALUE, ^KEY\n"
@@ -107,27 +107,37 @@ show_key(cmap_handle_t cmap, struct print *print, const char *key, bool may_be_g
 	return EXIT_SUCCESS;
 }
 
-/* Whether system.list_latency allows these keys in the list of all statistics. */
 static bool
-lists_latency(void)
+latency_is_wanted(void)
 {
-	static const char *const off[] = { "no", "off", "false", "0" };
+	static const char *const on[] = { "yes", "on", "true", "1" };
 	cmap_handle_t settings;
 	char *value = nullptr;
-	bool lists = true;
+	bool is_on = false;
 
 	if (cmap_initialize(&settings) != CS_OK)
-		return true;
+		return false;
 	if (cmap_get_string(settings, "system.list_latency", &value) == CS_OK)
-		for (size_t i = 0; i < sizeof off / sizeof off[0]; i++)
-			lists &= strcasecmp(value, off[i]) != 0;
+		for (size_t i = 0; i < sizeof on / sizeof on[0]; i++)
+			is_on |= strcasecmp(value, on[i]) == 0;
 	free(value);
 	(void) cmap_finalize(settings);
-	return lists;
+	return is_on;
+}
+
+/* Scripts for Corosync 3 search the list of all keys for "joined" or "latency", and would
+ * misread these keys.  They are shown if the command line names a prefix. */
+static bool
+is_omitted(const struct options *options, const char *key)
+{
+	if (options->word_count > 0)
+		return false;
+	return text_starts(key, "runtime.totem.pg.mrp.srp.members.")
+	    || (text_starts(key, "stats.latency.") && !options->lists_latency);
 }
 
 static int
-show_prefix(cmap_handle_t cmap, struct print *print, const char *prefix, bool with_latency)
+show_prefix(cmap_handle_t cmap, struct options *options, const char *prefix)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_iter_handle_t iteration;
@@ -140,8 +150,8 @@ show_prefix(cmap_handle_t cmap, struct print *print, const char *prefix, bool wi
 	}
 	while (status == EXIT_SUCCESS
 	    && (error = cmap_iter_next(cmap, iteration, key, nullptr, nullptr)) == CS_OK)
-		if (with_latency || strncmp(key, LATENCY_KEYS, strlen(LATENCY_KEYS)) != 0)
-			status = show_key(cmap, print, key, /* may_be_gone= */ true);
+		if (!is_omitted(options, key))
+			status = show_key(cmap, &options->print, key, /* may_be_gone= */ true);
 	(void) cmap_iter_finalize(cmap, iteration);
 	if (error != CS_OK && error != CS_ERR_NO_SECTIONS) {
 		fprintf(stderr, "Failed to go to the next key. Error %s\n", cs_strerror(error));
@@ -157,14 +167,15 @@ show(cmap_handle_t cmap, struct options *options)
 	int status = EXIT_SUCCESS;
 
 	print_begin(&options->print);
-	if (options->word_count == 0)
-		status = show_prefix(cmap, &options->print, "",
-		    options->map != CMAP_MAP_STATS || lists_latency());
+	if (options->word_count == 0) {
+		options->lists_latency = options->map == CMAP_MAP_STATS && latency_is_wanted();
+		status = show_prefix(cmap, options, "");
+	}
 	for (int i = 0; i < options->word_count; i++) {
 		const char *word = options->word[i];
 		const int r = options->action == GET ?
 		    show_key(cmap, &options->print, word, /* may_be_gone= */ false) :
-		    show_prefix(cmap, &options->print, word, /* with_latency= */ true);
+		    show_prefix(cmap, options, word);
 
 		if (r != EXIT_SUCCESS)
 			status = r;

@@ -53,7 +53,7 @@ follow(cmap_handle_t cmap, const char *const *word, int word_count, int32_t trac
 	error = quit_wait(cmap, fd, cmap_dispatch);
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
-	fprintf(stderr, "Failed to wait for changes: the daemon has ended or has disconnected us. "
-	    "Error %s\n", cs_strerror(error));
+	fprintf(stderr, "Failed to wait for changes: the daemon has exited or has closed the "
+	    "connection. Error %s\n", cs_strerror(error));
 	return EXIT_FAILURE;
 }

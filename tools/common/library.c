@@ -18,9 +18,10 @@ library_check(const char *program, const char *name)
 		return true;	/* it has another name here */
 	ours = dlsym(library, "corosync_client_ipc") != nullptr;
 	if (!ours && dlinfo(library, RTLD_DI_LINKMAP, &map) == 0)
-		(void) fprintf(stderr, "%s: the loader chose %s, a library of another corosync, "
-		    "which cannot talk to this daemon.  The right one belongs into %s: install it "
-		    "again, run ldconfig, or set LD_LIBRARY_PATH\n", program, map->l_name,
+		(void) fprintf(stderr, "%s: the loader chose %s, a library of another corosync "
+		    "package, which cannot connect to the cluster executive.  The right one "
+		    "belongs in %s: install it again, run ldconfig, or set LD_LIBRARY_PATH\n",
+		    program, map->l_name,
 		    CS_LIBDIR);
 	(void) dlclose(library);
 	return ours;

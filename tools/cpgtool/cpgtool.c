@@ -187,11 +187,9 @@ options_parse(int argc, char **argv)
 			return -EINVAL;
 		}
 	}
-	if (optind < argc) {
-		fprintf(stderr, "corosync-cpgtool: takes no argument: %s\n", argv[optind]);
-		usage(stderr);
-		return -EINVAL;
-	}
+	/* Corosync 3 accepts further words. */
+	if (optind < argc)
+		fprintf(stderr, PROGRAM ": the argument %s is ignored\n", argv[optind]);
 	return 0;
 }
 

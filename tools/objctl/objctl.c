@@ -37,7 +37,7 @@ usage(FILE *to)
 	    "       corosync-objctl [-b] -t OBJECT...                follow changes\n"
 	    "  -b       show binary values\n"
 	    "  -n       with -c, -w and -p: make a new object even if there is one of that name\n"
-	    "  --json   show it for programs\n"
+	    "  --json   print JSON\n"
 	    "  -v       print the version and exit\n"
 	    "  -h       this text\n"
 	    "Without a daemon, the keys of the configuration file are shown.  COROSYNC_INSTANCE\n"

@@ -139,6 +139,6 @@ follow(confdb_handle_t confdb, char *const *path, int count, bool binary)
 		error = quit_wait(confdb, fd, confdb_dispatch);
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
-	trouble_say(error, "The daemon has ended or has disconnected us");
+	trouble_say(error, "The daemon has exited or has closed the connection");
 	return EXIT_FAILURE;
 }

@@ -3,13 +3,14 @@
  *
  * The cfg engine: what the daemon knows about nodes and links, for libcfg, and the commands of
  * administrators.  Its calls are those of <corosync/ipc/cfg_wire.h>.  It synchronises
- * only patience, so it also answers while the ring changes, and root before the first ring.
+ * only patience, so it also answers while the ring changes, and root during a delayed start.
  */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <syslog.h>
 
 #include "exec/engines/cfg/cfg_engine.h"
@@ -115,6 +116,15 @@ node_encode(const struct cs_node_info *info)
 	return node;
 }
 
+static bool
+names_udp(const struct cfg *cfg)
+{
+	struct cs_value value;
+
+	return cfg->ops->store(cfg->host)->get(cfg->host, "totem.transport", &value) == 0
+	    && value.type == CS_VALUE_STRING && strncasecmp(value.data, "udp", strlen("udp")) == 0;
+}
+
 static void
 call_nodes(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
@@ -126,7 +136,8 @@ call_nodes(struct cfg *cfg, struct cfg_client *client, const struct cs_request *
 	while (count < CFG_WIRE_PAGE_NODES
 	    && cfg->ops->node_info(cfg->host, (size_t) from.first + count, &info) == 0)
 		cfg->page.node[count++] = node_encode(&info);
-	cfg->page.head = (struct cfg_wire_nodes) { .error = CS_OK, .count = count };
+	cfg->page.head = (struct cfg_wire_nodes) { .error = CS_OK, .count = count,
+	    .is_udp = names_udp(cfg) };
 	cfg->page.head.more = count == CFG_WIRE_PAGE_NODES
 	    && cfg->ops->node_info(cfg->host, (size_t) from.first + count, &info) == 0;
 	(void) snprintf(cfg->page.head.transport, sizeof cfg->page.head.transport, "%s",

@@ -148,8 +148,8 @@ cfg_judge_new_id(const char *used, const char *next, uint32_t own_id, char why[C
 		if (line.is_address && !cfg_list_values_equal(port,
 		    cfg_list_node_value(next, CFG_LIST_NODE, line.node_id, "port")))
 			continue;
-		(void) snprintf(why, CFG_TEXT_MAX, "the id of this node cannot change to %" PRIu32
-		    " while its corosync runs; stop it there first", line.node_id);
+		(void) snprintf(why, CFG_TEXT_MAX, "the id of this node cannot change to "
+		    "%" PRIu32 " while its daemon runs; stop corosync there first", line.node_id);
 		return true;
 	}
 	return false;

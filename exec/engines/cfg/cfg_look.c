@@ -58,15 +58,15 @@ cfg_look_finds(struct cfg *cfg, const struct cs_config_file *file)
 	const uint64_t said = outdated && file->error < 0 ? hash_text(file->why) : 0;
 
 	if (said != 0 && said != cfg->reload.look_said)
-		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
-		    "cannot use its file: %s", file->why);
+		cfg->ops->log(cfg->host, LOG_ERR, "This node cannot join the cluster, because its "
+		    "corosync.conf is not usable: %s", file->why);
 	cfg->reload.look_said = said;
 	if (cfg_is_key_only(cfg))
 		return file->key_is_heard && cfg_key_is_separable(cfg);
 	if (file->error == 0 && file->key_is_heard) {
 		cfg->reload.purpose = CFG_FOR_HEARD_KEY;
-		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already encrypts as this node's "
-		    "file says, so the file is reloaded.");
+		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already uses the encryption "
+		    "settings of this node's corosync.conf, so this node reloads the file.");
 		return true;
 	}
 	return file->error == 0 && outdated && cfg_list_version(file->common)

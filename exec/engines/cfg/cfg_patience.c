@@ -95,8 +95,9 @@ patience_end(struct cfg *cfg)
 		return;
 	fade(cfg);
 	cfg->ops->record(cfg->host, "patience: ends", 0, 0);
-	cfg->ops->log(cfg->host, LOG_NOTICE, "Patience has ended, so a node may be silent for %"
-	    PRIu32 " ms.  In the next %" PRIu32 " ms a failover may still wait for long leases.",
+	cfg->ops->log(cfg->host, LOG_NOTICE, "The extended timeout has ended, so the failure "
+	    "timeout is %" PRIu32 " ms again.  During the next %" PRIu32 " ms a failover may still "
+	    "take as long as the extended timeout.",
 	    key_ms(cfg, CS_KEY_PATIENCE_USUAL), key_ms(cfg, CS_KEY_PATIENCE_LONG));
 }
 
@@ -120,13 +121,14 @@ refuse(struct cfg *cfg, uint32_t node_id, bool lacks_engine, bool ends)
 		text_add(&why, CFG_NO_ENGINE, node_id);
 	else
 		text_add(&why, "node %" PRIu32 " runs sbd with an SBD_WATCHDOG_TIMEOUT that is not "
-		    "above the long silence of %" PRIu32 " ms", node_id,
+		    "above the extended timeout of %" PRIu32 " ms", node_id,
 		    key_ms(cfg, CS_KEY_PATIENCE_LONG));
 	caller_answer(cfg, CS_ERR_NOT_SUPPORTED, why.str);
 	if (!ends)
 		return;
 	if (cfg->patience.level == CS_PATIENCE_ON && left_ms(cfg) > 0)
-		cfg->ops->log(cfg->host, LOG_WARNING, "Patience ends early, because %s.", why.str);
+		cfg->ops->log(cfg->host, LOG_WARNING, "The extended timeout ends early, because "
+		    "%s.", why.str);
 	cfg->patience.until_ns = 0;
 	cfg->patience.asked = 0;
 	cfg->patience.wish_due = false;
@@ -229,7 +231,7 @@ caller_look(struct cfg *cfg)
 		caller_answer(cfg, CS_OK, "");
 	else
 		caller_answer(cfg, CS_ERR_TIMEOUT, "this node has no quorum, so the other nodes "
-		    "may not have got it");
+		    "may not have received the request");
 }
 
 static uint64_t
@@ -305,8 +307,9 @@ cfg_wish_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		fade(cfg);
 	if (ms > 0 && is_news) {
 		cfg->ops->record(cfg->host, "patience: begins", from, left_ms(cfg));
-		cfg->ops->log(cfg->host, LOG_NOTICE, "Node %" PRIu32 " has asked for patience.  "
-		    "During the next %" PRIu64 " s a node may be silent for %" PRIu32 " ms.", from,
+		cfg->ops->log(cfg->host, LOG_NOTICE, "Node %" PRIu32 " has requested the extended "
+		    "timeout.  During the next %" PRIu64 " s the failure timeout is %" PRIu32
+		    " ms.", from,
 		    (left_ms(cfg) + 500) / 1000, key_ms(cfg, CS_KEY_PATIENCE_LONG));
 	}
 	cfg_patience_look(cfg);
@@ -368,8 +371,8 @@ cfg_request_patience(struct cfg *cfg, struct cfg_client *client, const struct cs
 		    ? CS_ERR_INVALID_PARAM : CS_ERR_TRY_AGAIN);
 		return;
 	}
-	cfg->ops->log(cfg->host, LOG_INFO, "Process %d (uid %u) asks for %" PRIu32 " s of "
-	    "patience.", (int) cfg->ops->conn_pid(client->conn),
+	cfg->ops->log(cfg->host, LOG_INFO, "Process %d (uid %u) requests the extended timeout for "
+	    "%" PRIu32 " s.", (int) cfg->ops->conn_pid(client->conn),
 	    (unsigned int) cfg->ops->conn_uid(client->conn), seconds.flags);
 	p->caller = client;
 	if (seconds.flags > 0 && sbd_is_quicker(cfg)) {

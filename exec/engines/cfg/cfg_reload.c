@@ -255,7 +255,8 @@ file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	const int age = cfg_judge_age(&pair);
 
 	if (list != nullptr && cfg_judge_differs(&pair, why) && may_keep_token(cfg, pair)) {
-		cfg->ops->log(cfg->host, LOG_WARNING, "This node keeps its token time: %s.", why);
+		cfg->ops->log(cfg->host, LOG_WARNING, "This node keeps its token timeout: %s.",
+		    why);
 		why[0] = '\0';
 	}
 	if (why[0] != '\0' && (age < 0 || (age == 0 && reload->late.until_ns != 0))
@@ -460,7 +461,7 @@ apply(struct cfg *cfg)
 	cfg_text_store(cfg, "config.reload_restart_needed", cfg->remarks.kept);
 	if (cfg->reload.leaves) {
 		cfg->ops->log(cfg->host, LOG_ERR, "Node %" PRIu32 " has removed this node from the "
-		    "cluster.  The daemon ends.", cfg->reload.round.asker);
+		    "cluster.  The daemon exits.", cfg->reload.round.asker);
 		cfg_timer_set(cfg, CFG_TIMER_LEAVE, LEAVE_NS);
 		request_end(cfg, CS_OK, cfg->paths.warnings);
 		return;

@@ -31,8 +31,8 @@ timeout_ms(const struct cfg *cfg)
 		memcpy(&ms, value.data, sizeof ms);
 		return ms;
 	}
-	cfg->ops->log(cfg->host, LOG_WARNING, "The key %s is not of the type u32, so the time is "
-	    "%u ms.", TIMEOUT_KEY, TIMEOUT_MS);
+	cfg->ops->log(cfg->host, LOG_WARNING, "The key %s is not of the type u32, so the default "
+	    "of %u ms applies.", TIMEOUT_KEY, TIMEOUT_MS);
 	return TIMEOUT_MS;
 }
 
@@ -153,8 +153,9 @@ cfg_request_answer(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 		cfg_reply(cfg, client->conn, CS_ERR_INVALID_PARAM);
 		return;
 	}
+	/* An answer that nobody waits for has no effect, and Corosync 3 accepts it too. */
 	if (!client->asked) {
-		cfg_reply(cfg, client->conn, CS_ERR_ACCESS);
+		cfg_reply(cfg, client->conn, CS_OK);
 		return;
 	}
 	client->asked = false;
@@ -224,8 +225,9 @@ cfg_shutdown_close(struct cfg *cfg, struct cfg_client *client)
 		return;
 	if (client == cfg->requester) {
 		question_forget(cfg);
-		cfg->ops->log(cfg->host, LOG_NOTICE, "Process %d has ended without waiting for "
-		    "the shutdown: this node goes on.", (int) cfg->ops->conn_pid(client->conn));
+		cfg->ops->log(cfg->host, LOG_NOTICE, "Process %d has exited before the shutdown "
+		    "that it requested, so this node keeps running.",
+		    (int) cfg->ops->conn_pid(client->conn));
 	}
 	if (client->asked)
 		question_look(cfg);

@@ -131,7 +131,8 @@ cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_TEXT_M
 		return true;
 	if (!has_vote || half_suffices(cfg, list) || may_change_voters(cfg, list))
 		return false;
-	(void) snprintf(why, CFG_TEXT_MAX, "this half has quorum by the witness, and would lose "
-	    "it; first start an absent node, or delete those that are off without adding one");
+	(void) snprintf(why, CFG_TEXT_MAX, "this partition has quorum only with the witness's "
+	    "vote, and would lose it; first start an absent node, or remove the stopped nodes "
+	    "without adding one");
 	return true;
 }

@@ -68,7 +68,7 @@ struct cfg_wire_nodes {
 	uint32_t error;
 	uint32_t count;		/* entries that follow */
 	uint32_t more;		/* 1: there are more nodes */
-	uint32_t zero;
+	uint32_t is_udp;	/* 1: the file names the transport udp or udpu, and not knet */
 	char transport[16];
 };
 

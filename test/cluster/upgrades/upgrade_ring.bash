@@ -219,7 +219,7 @@ case_large()
 # --- patience -------------------------------------------------------------------------------------
 
 patience_ask() { run "$1" "${client_version[$1]}" corosync-cfgtool --patience "$2"; }	# I SECONDS
-is_granted() { patience_ask "$@" && said '^Patience: a node may be silent for 12975 ms'; }
+is_granted() { patience_ask "$@" && said '^[EP].*: .* 12975 ms,* until'; }
 
 all_say_of_patience()	# PATTERN
 {

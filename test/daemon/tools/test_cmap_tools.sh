@@ -490,7 +490,7 @@ corosync-objctl -d totem.token logging.debug totem.ip_dscp
 # --- cmap_keys(7) describes every key of the daemon
 page=$top/man/cmap_keys.7
 corosync-cmapctl > "$dir/all"
-corosync-cmapctl -m stats >> "$dir/all"
+corosync-cmapctl -m stats stats. >> "$dir/all"
 unknown_keys()
 {
 	sed -e 's/\\f.//g' -e 's/^\.TP//' "$page" | tr -s ' ,' '\n\n' | sed 's/\.$//' |

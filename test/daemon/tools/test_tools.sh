@@ -72,8 +72,8 @@ check "--help" run 0 corosync-cpgtool --help
 check "--help has the options" grep -q -e '-d DELIMITER' "$dir/out"
 check "an unknown option" run 1 corosync-cpgtool -x
 check "an unknown option is named" complained "invalid option -- 'x'"
-check "an argument that is not an option" run 1 corosync-cpgtool plain
-check "the message names the argument" complained 'takes no argument: plain'
+check "an argument that is not an option" run 0 corosync-cpgtool plain
+check "the message names the argument" complained 'the argument plain is ignored'
 
 # --- corosync-cfgtool
 same() { run 0 corosync-cfgtool $1 && mv "$dir/out" "$dir/short" &&
@@ -111,11 +111,9 @@ check "-v alone" run 1 corosync-cfgtool -v 0
 check "-v alone: message" complained '^-v goes with -l or -u$'
 check "-k without a number" run 1 corosync-cfgtool -k x
 check "-k without a number: message" complained '^-k x: a node id is a number'
-check "--force alone" run 1 corosync-cfgtool -s --force
-check "--force alone: message" complained '^--force goes with -H or -R$'
 check "an unknown option" run 1 corosync-cfgtool --statistics
 check "an unknown option is named" complained "unrecognized option '--statistics'"
-for words in "-s 0" "-n -s"; do
+for words in "-s 0" "-n -s" "-s --force"; do
 	check "$words is accepted" run 0 corosync-cfgtool $words
 	check "$words shows the links" grep -q '^LINK ID 0' "$dir/out"
 done
