@@ -27,10 +27,10 @@ def _used(host: Host, link: int) -> str | None:
 def _family_check(host: Host, addresses: list[str], link: int, used: str | None) -> None:
     first = next(filter(is_usable, addresses), used)
     if used and first and (":" in first) != (":" in used):
-        raise Failure(f"With its names, {host.name} would begin link {link} in another family "
-                      f"than that of {used}, which is in use. Correct the names. Or stop each "
-                      "daemon that runs outside the cluster, and put the addresses in use into "
-                      "the node list with 'corosync-setup set'.")
+        raise Failure(f"{host.name} resolves the names of link {link} to another address family "
+                      f"(IPv4 or IPv6) than that of {used}, which the cluster uses. Correct the "
+                      "names. Or stop each daemon that runs outside the cluster, and put the "
+                      "addresses in use into the node list with 'corosync-setup set'.")
 
 
 def _own_check(host: Host, addresses: list[str], link: int, wanted: set[str]) -> None:

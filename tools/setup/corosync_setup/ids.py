@@ -29,5 +29,5 @@ def highest(hosts: list[Host], nodes: list[Node]) -> int:
 
 
 def store(run: Run, hosts: list[Host], nodes: list[Node]) -> None:
-    run.file_write("note the highest node id", dict.fromkeys(hosts, IDS_FILE),
+    run.file_write("save the highest node id", dict.fromkeys(hosts, IDS_FILE),
                    (b"%d\n" % highest(hosts, nodes)).hex())

@@ -176,7 +176,8 @@ def _of_quorum(picture: Picture, is_future: bool) -> Iterator[Danger]:
         present, future = (
             ("sbd resets the nodes", "sbd would reset the nodes") if picture.watchdogs_s else
             ("Pacemaker stops its resources", "Pacemaker would stop its resources")
-            if picture.has_resources else ("programs must wait", "programs would have to wait"))
+            if picture.has_resources else ("programs must wait for it",
+                                           "programs would have to wait for it"))
         state = f"would have no quorum, so {future}" if is_future else (
             f"have no quorum, so {present}")
         yield Danger("no quorum", f"The running nodes {state}. Start the missing "
@@ -209,8 +210,8 @@ def _of_witness(picture: Picture) -> Iterator[Danger]:
                      "'remove'.", Check.IDLE_WITNESS)
     if rules.has_witness and picture.is_proxmox and rules.doubt_ms > PROXMOX_MS_MAX:
         yield Danger("proxmox and witness", "The failure timeout and witness_timeout add up to "
-                     f"{rules.doubt_ms} ms, so with the HA of Proxmox a node can outlive its lock. "
-                     f"Shorten them to {PROXMOX_MS_MAX} ms.", Check.PROXMOX_TIMEOUT)
+                     f"{rules.doubt_ms} ms, so a node can still run after its HA lock in Proxmox "
+                     f"has expired. Shorten them to {PROXMOX_MS_MAX} ms.", Check.PROXMOX_TIMEOUT)
 
 
 def _of_absent(picture: Picture) -> Iterator[Danger]:
@@ -225,8 +226,9 @@ def _of_absent(picture: Picture) -> Iterator[Danger]:
     harmless = (NO, WITNESS) if picture.has_quorum else (NO,)
     if any(answer.quorum not in harmless for answer in answers):
         names = ", ".join(machine.name for machine in deaf.values())
-        yield Danger("absent nodes", f"With other files, {names} cannot join, but can get quorum "
-                     "and fence the others. Bring that back first, and run 'corosync-setup sync'.",
+        yield Danger("absent nodes", f"{names} cannot join with another corosync.conf or key, but "
+                     "can get quorum and fence the others. Bring each such machine back first, and "
+                     "run 'corosync-setup sync'.",
                      Check.ABSENT_NODES)
 
 
@@ -299,8 +301,8 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
     is_default = least_s == SBD_USUAL_S and rules.has_usual_times
     if rules.silence_ms >= 1000 * least_s:
         yield Danger("sbd and silence", f"The failure timeout is {rules.silence_ms} ms, but "
-                     f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
-                     f"meanwhile. {remedy}",
+                     f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes while "
+                     f"they wait for a failed one. {remedy}",
                      None if is_default else Check.SBD_TIMEOUT)
     if rules.has_witness and rules.doubt_ms >= 1000 * least_s:
         yield Danger("sbd and witness", "The failure timeout and witness_timeout add up to "
@@ -326,7 +328,7 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     rules, machines = picture.rules, picture.machines.values()
     if unknown := [each.name for each in machines if each.disk_s == DISK_UNKNOWN]:
         yield Danger("sbd disk unknown", f"The disk of sbd cannot be read on {', '.join(unknown)}, "
-                     "so its times were not checked there.", check=None)
+                     "so its timeouts were not checked there.", check=None)
     known = [each.disk_s for each in machines if each.disk_s not in ((), DISK_UNKNOWN)]
     if not known:
         return
@@ -353,8 +355,8 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
             longer = (f"Give the disk a msgwait of {safe_s} s, and run: "
                       + " && ".join([*limit, "corosync-setup restart"]))
             yield Danger(f"sbd disk and {kind}", f"A resource can run twice, because with {cause} "
-                         "a node that loses the network and sbd's disk outlives msgwait of "
-                         f"{msgwait_s} s. " + _shorter_or(picture, key, most_ms, longer),
+                         "a node that loses the network and sbd's disk still runs after the "
+                         f"msgwait of {msgwait_s} s. " + _shorter_or(picture, key, most_ms, longer),
                          None if kind == "patience" else Check.SBD_MSGWAIT)
     if picture.fences and (limit := _limit_lines(picture, msgwait_s + ROOM_S)):
         yield Danger("disk fence timeout", "Each fence operation may time out, because msgwait of "
@@ -368,7 +370,7 @@ def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
     times_ms = rules.doubt_ms, rules.sync_timeout_ms * bool(rules.device)
     if outdated := ", ".join(each.name for each in machines if each.sbd == "outdated"):
         yield Danger(f"sbd outdated {times_ms}", "The file or the disk of sbd has changed on "
-                     f"{outdated} since sbd started, so its times cannot be checked. Run: "
+                     f"{outdated} since sbd started, so its timeouts cannot be checked. Run: "
                      "corosync-setup restart", Check.SBD_OUTDATED)
     last = picture.machines[picture.members[0]] if len(picture.members) == 1 else None
     if "two_node" in rules.options and last and (last.watchdog_s or last.disk_s == DISK_UNKNOWN):
@@ -421,7 +423,7 @@ def triggered_by_start(before: Picture, numbers: Collection[int]) -> Iterator[Da
     elif any(each.sbd == "outdated" for each in machines):
         of_times = [*(_of_sbd(before) if before.watchdogs_s else ()), *_of_sbd_disk(before)]
         yield from (Danger("start with unsafe times",
-                           f"The start would activate changed times of sbd: {each.text}",
+                           f"The start would activate changed timeouts of sbd: {each.text}",
                            each.check)
                     for each in of_times if not each.is_mild and each.kind != "sbd and two_node")
 
@@ -436,9 +438,10 @@ def _of_pacemaker(picture: Picture, is_future: bool) -> Iterator[Danger]:
     verb = "would fence" if is_future else "fences"
     for machine in picture.machines.values() if fences else ():
         if machine.is_reached and machine.is_unclean and not machine.is_member:
-            yield Danger(f"fence of {machine.name}", f"Pacemaker {verb} {machine.name}, which it "
-                         "has lost, or has not seen since its start. Start that node together with "
-                         "the others.", Check.STARTUP_FENCING)
+            yield Danger(f"fence of {machine.name}", f"Pacemaker {verb} {machine.name}, because "
+                         "that node has left unexpectedly, or has not joined since Pacemaker "
+                         "started. Start that node together with the "
+                         "others.", Check.STARTUP_FENCING)
     for node in picture.unlisted if fences else ():
         if node.is_unclean:
             yield Danger("fence of unlisted node", f"Pacemaker {verb} {node.name}, which is in its "

@@ -22,8 +22,8 @@ def watchdog_check(options: Options, devices: Mapping[Host, str]) -> None:
 
 def locked_out_check(options: Options, clients: Mapping[Host, list[str]], remedy: str) -> None:
     """The remedy says how a new file in uidgid.d comes to all nodes."""
-    found = [f"{host.name}: {client} could not connect to the new daemon, which admits neither "
-             "group 0 nor the users in old copies in uidgid.d."
+    found = [f"{host.name}: {client} could not connect to the new daemon, which no longer admits "
+             "group 0, and ignores backup copies of files in uidgid.d."
              for host in clients for client in clients[host]]
     with options.checking(Check.LOCKED_OUT):
         if found:

@@ -289,10 +289,11 @@ class Settings:
             return (f"A witness needs an even number of nodes up to {WITNESS_NODES_MAX}, and the "
                     f"cluster has {len(self.nodes)}.")
         if self.has_device:
-            return "A witness excludes a quorum device. First run 'corosync-setup device remove'."
+            return ("A witness cannot be combined with a quorum device. First run 'corosync-setup "
+                    "device remove'.")
         for key in filter(self.is_on, ("quorum.last_man_standing", "quorum.allow_downscale")):
-            return (f"A witness excludes {key}. First run 'corosync-setup set {key}=', and "
-                    "'corosync-setup restart'.")
+            return (f"A witness cannot be combined with {key}. First run 'corosync-setup set "
+                    f"{key}=', and 'corosync-setup restart'.")
         return ("A witness needs the provider corosync_votequorum, one vote for each node, and "
                 "no other expected_votes than their sum.")
 
@@ -376,7 +377,7 @@ class Settings:
         wrong += [key for key, value in changes.items()
                   if (key in result.all) == (value is None) and key != "quorum.provider"]
         if wrong:
-            raise Failure(f"The daemon would not read {wrong[0]} as it is meant. Change "
+            raise Failure(f"The daemon would not read {wrong[0]} as intended. Change "
                           f"{self.place(wrong[0])} by hand, and run 'corosync-setup sync'.")
         return result
 

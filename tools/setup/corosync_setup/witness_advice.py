@@ -35,14 +35,14 @@ def with_witness(cib: Element) -> Iterator[str]:
     if not with_options(Fencing(), options_section(cib)).fences:
         yield "Fencing remains necessary with a witness, and Pacemaker has it switched off."
     if _option(cib, "no-quorum-policy") == "ignore":
-        yield ("With no-quorum-policy=ignore, the half without the vote goes on and fences too. "
-               "Keep the delays of fencing until you have run: crm_attribute --name "
+        yield ("With no-quorum-policy=ignore, the half without the witness's vote continues and "
+               "fences too. Keep the fence delays until you have run: crm_attribute --name "
                "no-quorum-policy --update stop")
         return
     for device in _delayed(cib, "pcmk_delay_max"):
-        yield ("Only the half with the vote fences, so pcmk_delay_max only slows the failover. "
-               "Restore it before you remove the witness or change the nodes. To delete it, run: "
-               f"crm_resource --resource {device} --delete-parameter pcmk_delay_max")
+        yield ("Only the half with the witness's vote fences, so pcmk_delay_max only slows the "
+               "failover. Restore it before you remove the witness or change the nodes. To delete "
+               f"it, run: crm_resource --resource {device} --delete-parameter pcmk_delay_max")
     for name in _choosers(cib):
         yield f"{name} no longer chooses the survivor of a split. The option --preferred does."
 

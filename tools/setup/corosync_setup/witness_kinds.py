@@ -4,13 +4,13 @@
 from .host import Host
 from .run import say
 
-CEPH_FUSE = ("is on CephFS. If any program looks at this file just after a node has died, even "
-             "'ls -l' or a backup, the survivor waits for a minute. Give the file a directory "
-             "that nothing else uses. Ceph must work without either half of the nodes.")
+CEPH_FUSE = ("is on CephFS. If any program looks at this file just after a node has died, even 'ls "
+             "-l' or a backup, the survivor waits for a minute. Give the file a directory that "
+             "nothing else uses. Ceph must survive the failure of either half of the nodes.")
 CEPH_KERNEL = ("is mounted by the kernel's client of CephFS, so the survivor of a dead node can "
                "wait for a minute. Mount it with ceph-fuse.")
-SMB = ("is on SMB, where the lease of a dead node can hold up the survivor, and a cache can hide "
-       "a replaced file. Mount it with the options nolease,cache=none,actimeo=0.")
+SMB = ("is on SMB, where the lease of a dead node can block the survivor, and a cache can hide a "
+       "replaced file. Mount it with the options nolease,cache=none,actimeo=0.")
 RBD = ("is an RBD image. With the feature exclusive-lock, the survivor waits until the lock of a "
        "dead node is broken. Make the image with 'rbd create --image-shared'.")
 

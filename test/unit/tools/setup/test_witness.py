@@ -136,7 +136,7 @@ class Judge(Case):
 
     def test_other_commands_refuse(self):
         file = self.file()
-        with self.assertRaisesRegex(Failure, "excludes a witness"):
+        with self.assertRaisesRegex(Failure, "combined with a witness"):
             device._algorithm(file, None)
         with self.assertRaisesRegex(Failure, "knows no witness"):
             Survey.check(Mock(goal=THEIRS, own=file, options=Mock(line=lambda *words: "")))
@@ -309,7 +309,7 @@ class Advice(unittest.TestCase):
                 "</cib>")
 
         self.assertIn("ipmi --delete-parameter", *witness_advice.with_witness(cib("30s")))
-        self.assertIn("Keep the delays", *witness_advice.with_witness(cib("30s", "ignore")))
+        self.assertIn("the fence delays", *witness_advice.with_witness(cib("30s", "ignore")))
         self.assertIn("ipmi --set-parameter", *witness_advice.with_two_node(cib("0s")))
         self.assertEqual([*witness_advice.with_witness(cib("0")),
                           *witness_advice.with_two_node(cib("30"))], [])

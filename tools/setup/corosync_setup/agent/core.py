@@ -149,10 +149,10 @@ class Agent:
             time.sleep(0.05)
         holders = re.findall(rf"FLOCK +\w+ +WRITE +(\d+) \w+:\w+:{os.fstat(directory).st_ino} ",
                              Path("/proc/locks").read_text())
-        raise Refusal(Check.CONCURRENT_COMMAND, "Another corosync-setup is at work here"
+        raise Refusal(Check.CONCURRENT_COMMAND, "Another corosync-setup is running on this machine"
                       + "".join(f" as process {pid}" for pid in holders[:1])
-                      + ", or two names mean this machine. If the machine of that command has "
-                      f"failed, try again in {SILENCE_S} s.")
+                      + ", or two names in the node list lead to this machine. If the machine of "
+                      f"that command has failed, try again in {SILENCE_S} s.")
 
     def beats_expect(self, silence_s: int) -> None:
         """The command status sends no heartbeats, so the other commands ask for this."""

@@ -17,7 +17,7 @@ def file_read(path: Path) -> bytes | None:
     if not os.path.lexists(path):
         return None
     if not path.is_file():
-        raise Failure(f"{path} does not lead to an ordinary file.")
+        raise Failure(f"{path} is not a regular file.")
     return path.read_bytes()
 
 

@@ -176,8 +176,8 @@ def _waiting(rights: Rights) -> Iterator[str]:
         if rights.has_all(process) or rights.entry_for(process, "")[:2] in owners:
             continue
         if _may_have_library(process.pid):
-            yield (f"Process {process.pid} of user {process.uid} may run a replica, but no daemon "
-                   "answers that could tell its name.")
+            yield (f"Process {process.pid} of user {process.uid} may run a replica, but the "
+                   "replica's name is unknown, because corosync does not answer.")
 
 
 def plan(file: Path, daemon_uid: int) -> Plan:

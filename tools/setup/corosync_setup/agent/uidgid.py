@@ -53,7 +53,7 @@ def _error(files: Files) -> str | None:
     if done.returncode == 0:
         return None
     errors = [line for line in done.stderr.splitlines() if line.startswith("error")]
-    return "\n".join(["The daemon would not start with it.", *errors]).replace(f"{trial}/", "")
+    return "\n".join(["corosync would not start with that file.", *errors]).replace(f"{trial}/", "")
 
 
 def _choose(directory: Path, offered: Files) -> tuple[Files, dict[str, str]]:

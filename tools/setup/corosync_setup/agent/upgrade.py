@@ -55,7 +55,8 @@ class Upgrader:
         offered = {name: versions for name in present if (versions := sources.given(name))}
         if len(offered.get("corosync", ())) != 1 or side_of(
                 version := offered["corosync"][0]) != OURS:
-            raise Failure("The directory needs one version of the packages for this machine.")
+            raise Failure("The directory must contain exactly one version of the packages for this "
+                          "architecture.")
         if debs.is_newer(present["corosync"][0], version):
             raise Refusal(Check.DOWNGRADE,
                           f"It has {present['corosync'][0]}, which is newer than {version}.")

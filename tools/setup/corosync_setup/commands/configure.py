@@ -24,7 +24,7 @@ from .restart import pending
 
 RESERVED = {
     r"totem\.key": "A secret does not belong on a command line. Use 'corosync-setup key'.",
-    r"totem\.config_version": "Each change raises it.",
+    r"totem\.config_version": "It is raised automatically with each change.",
     r"totem\.nodeid|nodelist\.(?!node\.\d+\.(quorum_votes|ring\d_addr)$).*":
         "Use the commands add and remove.",
     r"quorum\.device(\.model|\.net)?": "Use 'corosync-setup device'.",
@@ -40,7 +40,8 @@ Changes = Callable[[Settings], Mapping[str, str | None]]
 def assignment(word: str) -> tuple[str, str | None]:
     key, sign, value = word.partition("=")
     if not (sign and value.isprintable() and re.fullmatch(r"\w+(\.[\w-]+){1,5}", key, re.ASCII)):
-        raise argparse.ArgumentTypeError(f"{word!r} is not like totem.token=5000")
+        raise argparse.ArgumentTypeError(f"{word!r} does not have the form KEY=VALUE, such as "
+                                         "totem.token=5000")
     key = re.sub(r"(?<=logger_subsys\.)\w+", lambda name: name[0].upper(), key.lower())
     for pattern, advice in RESERVED.items():
         if re.fullmatch(pattern, key):
@@ -88,13 +89,13 @@ def _apply(cluster: Cluster, changes: Changes, run: Run) -> None:
     plan.check(load)
     if len(keys) > 1 and not is_same_key:
         raise Refusal(Check.DIFFERENT_KEYS,
-                      "The nodes would have different keys. Copy the new key file to all, or "
-                      "delete it on all.")
+                      "The nodes would have different secret keys. Copy the new key file to all, "
+                      "or delete it on all.")
     for text in consequences(own, file):
         say(f"Note: {text}")
     waiting = {key for host in plan.members(plan.present).values() for key in pending(files[host])}
     if waiting:
-        run.advice.append(f"The daemons keep their {', '.join(sorted(waiting))} until you run: "
+        run.advice.append(f"The daemons keep their old {', '.join(sorted(waiting))} until you run: "
                           + cluster.options.line("restart"))
     if file.has_key_file and keys == {None}:
         run.key_write(files, secrets.token_hex(KEY_BYTES))
@@ -109,7 +110,8 @@ def _connected(options: Options, changes: Mapping[str, str | None] | None = None
         if value and key.startswith(f"nodelist.node.{position}.ring")}
     cluster.connect()
     if cluster.local not in cluster.files:
-        raise Failure("This machine has no address of the node list. Run the command on a member.")
+        raise Failure("None of the addresses in the node list belongs to this machine. Run the "
+                      "command on a member.")
     return cluster
 
 
@@ -121,8 +123,8 @@ def _device_restart(cluster: Cluster, run: Run) -> None:
     if not hosts:
         return
     if not cluster.own.is_majority(members, with_device=False):
-        run.advice.append("corosync-qdevice keeps its old keys, because quorum depends on it. "
-                          "Repeat this 'corosync-setup set' when all nodes are members.")
+        run.advice.append("corosync-qdevice keeps its old settings, because its restart would cost "
+                          "quorum. Repeat this 'corosync-setup set' when all nodes are members.")
         return
     voting = qdevice.having(hosts, "votes")
     qdevice.votes_await(run, [host for host in qdevice.launch(run, hosts) if host in voting])
@@ -137,7 +139,7 @@ def keys_set(options: Options, run: Run) -> str:
     for key, value in changes.items():
         is_read = any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all)
         if value is None and not is_read and not Text(cluster.own.text).find(key):
-            say(f"Note: The file of this node has no {key}.")
+            say(f"Note: corosync.conf on this node has no {key}.")
     _apply(cluster, lambda file: changes, run)
     run.advice += [f"If corosync waits on {host.name} for the old address, run: "
                    f"{options.line('stop', host.name)} && {options.line('start', host.name)}"
@@ -145,8 +147,8 @@ def keys_set(options: Options, run: Run) -> str:
                    if number in options.next_addresses and not host.active]
     if any(key.startswith("quorum.device.") for key in changes):
         _device_restart(cluster, run)
-    return "The files have " + ", ".join(f"{key}={value}" if value else f"no {key}"
-                                         for key, value in changes.items()) + "."
+    return "corosync.conf now has " + ", ".join(f"{key}={value}" if value else f"no {key}"
+                                                for key, value in changes.items()) + "."
 
 
 def _link_changes(file: Settings, link: int, addresses: dict[int, str]) -> dict[str, str | None]:

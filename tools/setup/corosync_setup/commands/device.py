@@ -78,13 +78,13 @@ def _algorithm(file: Settings, wanted: str | None) -> str:
                       "A single node has no use for a quorum device. Add another node first.")
     if WITNESS in file.keys:
         raise Refusal(Check.DEVICE_SETTINGS,
-                      "A quorum device excludes a witness. First run 'corosync-setup witness "
-                      "remove'.")
+                      "A quorum device cannot be combined with a witness. First run "
+                      "'corosync-setup witness remove'.")
     for key in EXCLUDED:
         if file.is_on(f"quorum.{key}"):
             raise Refusal(Check.DEVICE_SETTINGS,
-                          f"A quorum device excludes {key}. First run 'corosync-setup set "
-                          f"quorum.{key}=', and 'corosync-setup restart'.")
+                          f"A quorum device cannot be combined with {key}. First run "
+                          f"'corosync-setup set quorum.{key}=', and 'corosync-setup restart'.")
     if (file.keys.get("quorum.provider") != "corosync_votequorum"
             or "totem.cluster_name" not in file.keys or set(file.votes.values()) != {1}):
         raise Refusal(Check.DEVICE_SETTINGS,
@@ -103,7 +103,8 @@ def _address(cluster: Cluster, qnetd: Qnetd, given: list[str]) -> str:
     known = [*given, *probe.resolve(qnetd.name), *filter(None, [qnetd.ssh_address])]
     address = next(filter(network.is_usable, known), None)
     if not qnetd.ssh or (address and _is_node(cluster, address)):
-        raise Failure(f"{qnetd.name} is a node. The device needs a machine outside the cluster.")
+        raise Failure(f"{qnetd.name} is a node. The quorum device needs a machine outside the "
+                      "cluster.")
     if not address or len(given) > 1:
         raise Failure(f"{qnetd.name} needs one address. Give it as {qnetd.name}=ADDRESS.")
     for file in cluster.files.values():
@@ -141,7 +142,7 @@ def _qnetd_use(cluster: Cluster, qnetd: Qnetd, address: str, run: Run) -> dict[s
     if others and not cluster.own.has_device:
         raise Refusal(Check.DEVICE_SETTINGS,
                       f"{qnetd.name} serves another cluster with the name {name!r}, at "
-                      f"{', '.join(others)}, and would take both for one. {RENAME}")
+                      f"{', '.join(others)}, and would treat both as one cluster. {RENAME}")
     say(f"Step: check that the nodes reach {qnetd.name}.")
     qdevice.port_check(list(cluster.files), address, port)
     if authority:
@@ -175,7 +176,8 @@ def add(options: Options, run: Run) -> str:
                       f"{_missing(cluster, running)}, or use 'corosync-setup remove'.")
     plan.check(load)
     if times and not cluster.own.has_device:
-        say(f"Note: The device gets times that fit sbd's watchdog of {present.least_watchdog_s} s.")
+        say("Note: The quorum device gets timeouts that fit sbd's watchdog of "
+            f"{present.least_watchdog_s} s.")
     say(f"Step: connect to {options.host[0]}.")
     qnetd = Qnetd(options.host[0], options.user, options.places)
     net.update(_qnetd_use(cluster, qnetd, _address(cluster, qnetd, options.host[1]), run))
@@ -205,9 +207,9 @@ def remove(options: Options, run: Run) -> str:
     if has_rival and not options.accepts(Check.SECOND_QUORUM):
         raise Refusal(Check.SECOND_QUORUM,
                       f"With the old file and the device, {node_names(cluster.absent)} could have "
-                      "a second quorum. Start the missing machines first. Use "
-                      f"{offer(Check.SECOND_QUORUM)} only if they or corosync-qnetd "
-                      "stay off until 'corosync-setup sync' can reach them.")
+                      "a second quorum (split brain). Start the missing machines first. Use "
+                      f"{offer(Check.SECOND_QUORUM)} only if they or corosync-qnetd stay off until "
+                      "'corosync-setup sync' can reach them.")
     plan.check(load)
     if is_pair:
         pair_note(load.file)
@@ -220,8 +222,8 @@ def remove(options: Options, run: Run) -> str:
     try:
         qdevice.retire(run, hosts)
     except (Failure, KeyboardInterrupt) as error:
-        raise Failure(f"{reason(error)}\nThe device no longer counts. Run the same command again "
-                      "to complete its removal.") from None
+        raise Failure(f"{reason(error)}\nThe quorum device's votes no longer count. Run the same "
+                      "command again to complete its removal.") from None
     return "The cluster has no quorum device. corosync-qnetd stays, because it may serve others."
 
 
@@ -233,6 +235,6 @@ def commands_add(commands: Commands) -> None:
                       help="by default ffsplit for an even number of nodes, and otherwise lms")
     # --accept would make this abbreviation ambiguous.
     more.add_argument("--a", dest="algorithm", choices=("ffsplit", "lms"), help=argparse.SUPPRESS)
-    less = group.add("remove", remove, "do without the device", "or if missing nodes forbid it")
+    less = group.add("remove", remove, "remove the quorum device", "or although nodes are missing")
     less.add_argument("--two-node", action="store_true",
                       help="one of two nodes keeps quorum alone; this needs fencing")

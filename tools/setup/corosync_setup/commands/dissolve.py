@@ -37,7 +37,8 @@ def _files(cluster: Cluster, run: Run) -> list[Settings]:
     """This machine may have been removed while it was off, and must not end the others' cluster."""
     own, hosts = cluster.own, cluster.gather(cluster.own.nodes)
     if cluster.local not in hosts.values():
-        raise Failure("This machine has no address of the node list. Run the command on a member.")
+        raise Failure("None of the addresses in the node list belongs to this machine. Run the "
+                      "command on a member.")
     files = [file for host in hosts.values() if (file := last_file(cluster, host))
              and len(file.nodes) == len(own.nodes) and all(map(own.has, file.nodes))]
     if others := [host for host in hosts.values() if all(host is not f.host for f in files)]:
@@ -61,7 +62,7 @@ def dissolve(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     own = cluster.own
     if options.host and [own.node(options.host[0].rpartition("@")[2])] != own.nodes:
-        raise Failure("--dissolve ends the whole cluster, so only the last node may be named.")
+        raise Failure("--dissolve deletes the whole cluster, so only the last node may be named.")
     files = _files(cluster, run)
     hosts = [file.host for file in files]
     plan, leave = Plan(cluster, run), FinalLeave(dict(enumerate(hosts)), is_judged=False)
@@ -76,9 +77,10 @@ def dissolve(options: Options, run: Run) -> str:
             qdevice.retire(run, hosts)
         past.leave(run, files)
     except (Failure, KeyboardInterrupt) as error:
-        raise Failure(f"{reason(error)}\nRun the same command again to end the cluster.") from None
+        raise Failure(f"{reason(error)}\nRun the same command again to finish dissolving the "
+                      "cluster.") from None
     if WITNESS in own.keys:
         run.advice.append("The witness stays. When no node runs any more, erase it with: "
                           f"corosync-witness erase {own.keys[WITNESS]} "
                           + own.keys.get(WITNESS_ID, "ID"))
-    return f"The cluster has ended on {names(hosts)}."
+    return f"The cluster is dissolved on {names(hosts)}."

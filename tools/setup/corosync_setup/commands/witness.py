@@ -93,7 +93,7 @@ def _sweep(files: Files, run: Run) -> None:
 
 def _retirement_await(hosts: list[Host], run: Run) -> None:
     hosts = run.step("wait until the witness no longer counts", hosts)
-    until(PATIENCE_S, "The voters have not changed", lambda: [
+    until(PATIENCE_S, "The quorum settings in use have not changed", lambda: [
         f"{host.name} still counts the witness."
         for host, state in zip(hosts, states(hosts)) if state.state])
 
@@ -114,8 +114,8 @@ def _served_warn(files: Files, path: str) -> None:
              for address in node.addresses.values()}
     if len({kind for kind, *_ in mounts}) > 1 or any(
             word in signs or word.startswith("/dev/drbd") for words in mounts for word in words):
-        say(f"Warning: A node of this cluster seems to serve {path}. The witness helps only if it "
-            "works without either half of the nodes.")
+        say(f"Warning: A node of this cluster seems to serve {path}. The witness helps only if its "
+            "storage survives the failure of either half of the nodes.")
 
 
 def _sharing_check(files: Files, path: str, id_: str) -> None:
@@ -135,7 +135,7 @@ def _sharing_check(files: Files, path: str, id_: str) -> None:
 
 def _unshared(error: object, path: str) -> Refusal:
     return Refusal(Check.WITNESS_STORAGE, f"{error}\n{path} must be the same storage on all nodes, "
-                   "without a cache of their own.")
+                   "and the nodes must not cache it.")
 
 
 def _create(files: Files, path: str, run: Run) -> str:
@@ -238,7 +238,8 @@ def _connected(options: Options, run: Run) -> tuple[Cluster, Files, Plan]:
     cluster.own.list_check()
     cluster.connect()
     if cluster.local not in cluster.files:
-        raise Failure("This machine has no address of the node list. Run the command on a member.")
+        raise Failure("None of the addresses in the node list belongs to this machine. Run the "
+                      "command on a member.")
     return cluster, cluster.numbered(), Plan(cluster, run)
 
 
@@ -262,7 +263,8 @@ def _suitability_check(cluster: Cluster) -> None:
     running = cluster.running(needs_quorum=True)
     if missing := [node for node in cluster.own.nodes if node.id not in running]:
         raise Refusal(Check.WITNESS_SETTINGS,
-                      f"A witness is tested from all nodes. Start {node_names(missing)} first.")
+                      f"A new witness must be tested from all nodes. Start {node_names(missing)} "
+                      "first.")
 
 
 def _works(files: Files, path: str) -> bool:
@@ -357,7 +359,7 @@ def _remove(options: Options, run: Run) -> str:
         raise Failure(f"--two-node does not suit a cluster of {len(own.nodes)} nodes.")
     if not own.is_majority(running):
         raise Refusal(Check.MINORITY_CHANGE,
-                      "Only more than half of the nodes can give up a witness. Start "
+                      "A witness can be removed only while more than half of the nodes run. Start "
                       f"{node_names([node for node in own.nodes if node.id not in running])} "
                       f"first. {GONE_FOR_GOOD}")
     new = _without(files, present, options.two_node)
@@ -393,7 +395,7 @@ def _erase(cluster: Cluster, files: Files, run: Run) -> None:
 def prepare(cluster: Cluster, file: Settings, run: Run) -> None:
     """Comes before the nodes get this file, which has another node list."""
     if WITNESS in cluster.own.keys and WITNESS not in file.keys:
-        say("Note: The witness was made for other nodes, and ends with this change.")
+        say("Note: A witness belongs to one set of nodes, so this change removes it.")
         _race_warn(file, list(cluster.files))
         _loosen(cluster.numbered(), run)
 
@@ -441,10 +443,12 @@ def commands_add(commands: Commands) -> None:
             raise argparse.ArgumentTypeError(f"{word!r} is neither an absolute path nor 'remove'")
         return word
 
-    parser = commands.add("witness", witness, "let a shared disk or file decide between halves")
+    parser = commands.add("witness", witness, "let a shared disk or file break a tie between two "
+                          "halves of the cluster")
     parser.add_argument("path", type=path, metavar="PATH|remove",
                         help="a new file or an empty block device that all nodes share")
     parser.add_argument("--preferred", metavar="NODE",
-                        help="its half wins a split; by default the node with the lowest id")
+                        help="the half with this node wins after a network split; by default the "
+                             "node with the lowest id")
     parser.add_argument("--two-node", action="store_true",
                         help="with remove: one of two nodes keeps quorum alone; this needs fencing")

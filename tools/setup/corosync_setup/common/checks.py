@@ -27,11 +27,11 @@ class Check(Enum):
     INQUORATE_REMOVAL = OVERRIDABLE, {"remove"}, (
         "A node would be removed from a cluster without quorum.")
     MINORITY = OVERRIDABLE, {"device", "remove", "sync"}, (
-        "Only a minority would get the change of remove, device remove or sync.")
+        "remove, device remove or sync would reach only a minority of the nodes.")
     SECOND_QUORUM = OVERRIDABLE, {"device", "remove"}, (
-        "Absent nodes could get a second quorum from a device that is removed.")
+        "Absent nodes could form a second quorate partition with the removed quorum device.")
     ABSENT_NODES = OVERRIDABLE, ALL, (
-        "Absent nodes could not rejoin with their files, but could get quorum.")
+        "Absent nodes could not rejoin with their old corosync.conf or key, but could get quorum.")
     IDLE_WITNESS = OVERRIDABLE, ALL, "The witness would not fit the nodes or their votes."
     WHOLE_CLUSTER = OVERRIDABLE, {"stop"}, "All members would stop."
     PARTIAL_DISSOLVE = OVERRIDABLE, {"remove"}, (
@@ -60,7 +60,7 @@ class Check(Enum):
     NO_PLACE = OVERRIDABLE, ALL, "No node would be left that may run resources."
     LAST_INSTANCE = OVERRIDABLE, LEAVE, (
         "A resource would lose its last running or promoted instance.")
-    BUSY_PACEMAKER = OVERRIDABLE, LEAVE, "Pacemaker has not come to rest before the first step."
+    BUSY_PACEMAKER = OVERRIDABLE, LEAVE, "Pacemaker is still busy before the first step."
     BLOCKED_STOP = OVERRIDABLE, LEAVE, "A resource would keep Pacemaker from stopping."
     PENDING_NODE = OVERRIDABLE, LEAVE, "A pending node could keep a resource from starting again."
     UNCHECKED_PLACEMENT = OVERRIDABLE, LEAVE, (
@@ -81,7 +81,7 @@ class Check(Enum):
     DRBD_QUORUM = OVERRIDABLE, LEAVE, "The Primary of a DRBD resource would have no DRBD quorum."
     UNCHECKED_DRBD = OVERRIDABLE, LEAVE, "drbdsetup has failed, and Pacemaker uses DRBD."
     PROXMOX_TIMEOUT = OVERRIDABLE, ALL, (
-        "With a witness, a node could outlive its lock in the HA of Proxmox.")
+        "With a witness, a node could still run after its HA lock in Proxmox has expired.")
     SBD_TIMEOUT = OVERRIDABLE, ALL, (
         "The failure timeout, plus any witness_timeout, reaches the watchdog of diskless sbd.")
     SBD_SYNC_TIMEOUT = OVERRIDABLE, ALL, (
@@ -89,7 +89,8 @@ class Check(Enum):
     SBD_TWO_NODE = OVERRIDABLE, ALL, "Diskless sbd would be combined with two_node."
     SBD_ALONE = OVERRIDABLE, ALL, "With two_node, sbd would reset the only remaining node."
     SBD_WAIT = OVERRIDABLE, ALL, "Pacemaker would not wait until sbd has reset a node."
-    SBD_MSGWAIT = OVERRIDABLE, ALL, "A node could outlive the msgwait of sbd's disk."
+    SBD_MSGWAIT = OVERRIDABLE, ALL, ("A node could still run after the msgwait of sbd's disk has "
+                                     "passed.")
     SBD_OUTDATED = OVERRIDABLE, ALL, "A timeout would change while sbd runs with outdated settings."
     SBD_ELECTION = OVERRIDABLE, LEAVE, (
         "A node without sbd would be fenced when Pacemaker elects a new DC.")
@@ -99,20 +100,21 @@ class Check(Enum):
     SBD_WITHOUT_PACEMAKER = OVERRIDABLE, {"switch"}, (
         "Diskless sbd would start on a node whose Pacemaker is stopped.")
     QUITTING_PROGRAM = OVERRIDABLE, {"restart", "switch", "upgrade"}, (
-        "A program with SAM's policy QUORUM_QUIT would end.")
+        "A program with SAM's policy QUORUM_QUIT would be terminated.")
     LOCKED_OUT = OVERRIDABLE, {"switch", "upgrade"}, (
         "A connected client is not listed in uidgid, and could not connect again.")
     WATCHDOG_DEVICE = OVERRIDABLE, {"switch", "upgrade"}, (
-        "Only one of the two daemons would feed resources.watchdog_device.")
-    CHANGED_PROVIDER = OVERRIDABLE, {"switch"}, "Only one of the two daemons would use votequorum."
+        "Only the old or only the new daemon would feed resources.watchdog_device.")
+    CHANGED_PROVIDER = OVERRIDABLE, {"switch"}, (
+        "Only the old or only the new daemon would use votequorum.")
 
     UNREACHABLE_MEMBER = FINAL, ALL - {"init", "switch", "sync"}, (
         "ssh does not reach a member that stays.")
     INQUORATE = FINAL, {"add", "device", "witness"}, "The cluster has no quorum."
     MINORITY_CHANGE = FINAL, {"add", "device", "key", "link", "set", "witness"}, (
-        "Only a minority would get any other change.")
+        "Any other change would reach only a minority of the nodes.")
     LOST_VOTES = FINAL, {"add", "device", "link", "set"}, "The new votes would cost quorum."
-    CONCURRENT_COMMAND = FINAL, ALL, "Another command is at work on a host."
+    CONCURRENT_COMMAND = FINAL, ALL, "Another corosync-setup is running on a host."
     PROXMOX = FINAL, ALL - {"switch", "witness"}, "A host is a node of Proxmox."
     OLD_VERSION = FINAL, ALL, (
         "A host is too old for a rolling upgrade, and upgrade has not found all nodes stopped.")
@@ -147,7 +149,7 @@ class Check(Enum):
         "The nodes do not share the storage of a new witness.")
     DOWNGRADE = FINAL, {"upgrade"}, "A node has newer packages."
     UPGRADE_OBSTACLE = FINAL, {"upgrade"}, (
-        "The new daemon would refuse a file or a key, or could not keep its meaning.")
+        "The new daemon would refuse a file or a key, or would read it differently.")
     SWITCH_OBSTACLE = FINAL, {"switch"}, "A node, a file or a service would not survive the switch."
 
     def __init__(self, is_overridable: bool, commands: set[str], refuses: str) -> None:

@@ -49,7 +49,7 @@ def recorded_down(run: Run, node: Node, members: Mapping[int, Host], writers: li
             managers, is_stable = [], True
             say(f"Warning: Pacemaker may fence {name} if this command is interrupted. {error}")
         if not is_stable:
-            raise Failure("The cluster has just lost a member. Run the same command again.")
+            raise Failure("A member has just left the cluster. Run the same command again.")
         yield
     except (Failure, KeyboardInterrupt):
         for manager in managers:
