@@ -216,7 +216,7 @@ nodes_parse(const char *word, unsigned int *partition, uint32_t ids[CLUSTER_NODE
 
 		if (end == at || id == 0 || id > UINT32_MAX || (*end != ',' && *end != '\0')
 		    || count == CLUSTER_NODES_MAX) {
-			printf("'%s' is no list of nodes such as 1,2 or 1:3,4\n", word);
+			printf("'%s' is not a list of nodes such as 1,2 or 1:3,4\n", word);
 			return 0;
 		}
 		ids[count++] = (uint32_t) id;
@@ -253,7 +253,7 @@ node_act(struct session *session, enum action action, uint32_t id, const unsigne
 	node->partition = partition != nullptr ? *partition : 0;
 	changed[node->partition] = true;
 	if (action == ACTION_UP && !cluster_up(node))
-		printf("node %" PRIu32 " cannot start: there is no memory\n", id);
+		printf("node %" PRIu32 " cannot start: out of memory\n", id);
 }
 
 static void
@@ -273,13 +273,13 @@ nodes_act(struct session *session, enum action action, char **words, size_t coun
 	uint32_t ids[CLUSTER_NODES_MAX];
 
 	if (count == 0)
-		printf("which nodes? For example: 1,2 or 1:3,4\n");
+		printf("the command needs a list of nodes, such as 1,2 or 1:3,4\n");
 	for (size_t i = 0; i < count; i++) {
 		unsigned int partition = CLUSTER_PARTITIONS_MAX;
 		size_t id_count = nodes_parse(words[i], &partition, ids);
 
 		if (action == ACTION_MOVE && id_count > 0 && partition == CLUSTER_PARTITIONS_MAX) {
-			printf("to which partition? For example: 1:%s\n", words[i]);
+			printf("the command needs a partition, as in 1:%s\n", words[i]);
 			continue;
 		}
 		for (size_t k = 0; k < id_count; k++)
@@ -299,7 +299,7 @@ votes_expect(struct session *session, char **words, size_t count)
 	    ? cluster_member(&session->cluster, (unsigned int) partition) : nullptr;
 
 	if (member == nullptr)
-		printf("in which partition, and how many votes? For example: expected 0 3\n");
+		printf("the command needs a partition and votes, as in: expected 0 3\n");
 	else if (member->instance == nullptr)
 		printf("without a quorum provider there are no votes\n");
 	else if (cluster_expect(cluster_node(&session->cluster, member->id, false),
@@ -315,7 +315,7 @@ partitions_join(struct session *session, char **words, size_t count)
 	unsigned long to = 0;
 
 	if (count < 2)
-		printf("which partitions? For example: join 0 1\n");
+		printf("the command needs two or more partitions, as in: join 0 1\n");
 	for (size_t i = 0; i < count && count > 1; i++) {
 		char *end;
 		unsigned long from = strtoul(words[i], &end, 10);
@@ -362,7 +362,7 @@ is_on(char **words, size_t count, bool before)
 {
 	if (count > 0 && (strcmp(words[0], "on") == 0 || strcmp(words[0], "off") == 0))
 		return strcmp(words[0], "on") == 0;
-	printf("on or off?\n");
+	printf("the command needs the word on or off\n");
 	return before;
 }
 
@@ -370,17 +370,17 @@ static void
 help(void)
 {
 	printf("up [P:]ID[,ID]...       start nodes, in partition P or 0\n"
-	    "down ID[,ID]...         nodes fail\n"
-	    "leave ID[,ID]...        nodes leave in good order\n"
-	    "move P:ID[,ID]...       nodes move to partition P; also: split\n"
-	    "join P P...             partitions meet\n"
-	    "qdevice on|off ID[,ID]  a quorum device on these nodes votes for their partition\n"
-	    "expected P VOTES        as corosync-quorumtool -e in partition P\n"
-	    "autofence on|off        nodes without quorum fail when others have it\n"
-	    "assert on|off           end with status 2 when two partitions have quorum\n"
+	    "down ID[,ID]...         crash nodes\n"
+	    "leave ID[,ID]...        stop nodes cleanly\n"
+	    "move P:ID[,ID]...       move nodes to partition P; also: split\n"
+	    "join P P...             merge partitions\n"
+	    "qdevice on|off ID[,ID]  set whether the quorum device votes on these nodes\n"
+	    "expected P VOTES        set the expected votes, as corosync-quorumtool -e does\n"
+	    "autofence on|off        fence inquorate nodes when another partition is quorate\n"
+	    "assert on|off           exit with status 2 when two partitions have quorum\n"
 	    "show                    print all partitions\n"
 	    "why                     print the rules that have decided for each partition\n"
-	    "exit\n");
+	    "exit                    exit the simulator\n");
 }
 
 /* False: the session ends. */

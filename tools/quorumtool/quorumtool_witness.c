@@ -78,9 +78,10 @@ half_print(const struct status *status, const struct obstacles *obstacles, bool 
 		    " cannot use the witness", " cannot use the witness");
 	else if (witness->heirs.count > 0)
 		(void) clause_print("Not this half, because", &witness->heirs, hex,
-		    " went on without it or stopped later", " went on without it or stopped later");
+		    " continued without it or stopped later",
+		    " continued without it or stopped later");
 	else
-		(void) printf("Not this half, because the witness has no heirs yet");
+		(void) printf("Not this half, because no members have claimed the witness yet");
 }
 
 static void
@@ -95,7 +96,8 @@ majority_print(const struct status *status, const struct obstacles *obstacles, b
 		(void) printf("Only a %shalf", obstacles->absent.count > 0 ? "complete " : "");
 	(void) clause_print(able->count > 1 ? " with one of" : " with", able, hex, "", "");
 	before = clause_print(before, &obstacles->absent, hex, " is absent", " are absent");
-	before = clause_print(before, &obstacles->no_heirs, hex, " is no heir", " are no heirs");
+	before = clause_print(before, &obstacles->no_heirs, hex,
+	    " did not take part in the last claim", " did not take part in the last claim");
 	(void) clause_print(before, &obstacles->cut_off, hex, " cannot use the witness",
 	    " cannot use the witness");
 }
@@ -132,10 +134,10 @@ witness_print(const struct status *status, bool hex)
 	text_show(witness->state);
 	(void) printf("%s", witness->reason[0] != '\0' ? ", because " : "");
 	text_show(witness->reason);
-	(void) printf("\nHeirs:           %s", witness->heirs.count == 0 ? " None known" : "");
+	(void) printf("\nLast claimed by: %s", witness->heirs.count == 0 ? " None known" : "");
 	ids_print(&witness->heirs, hex);
 	(void) printf("\nProtected:        %s\n", witness->protects ? "Yes" : "No");
-	(void) printf("Could go on:      ");
+	(void) printf("Can continue:     ");
 	verdict_print(status, hex);
 	(void) putchar('\n');
 }

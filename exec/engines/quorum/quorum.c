@@ -275,8 +275,8 @@ quorum_deliver(void *instance, uint32_t node_id, uint64_t, const void *, size_t 
 {
 	const struct quorum *quorum = instance;
 
-	quorum->ops->log(quorum->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
-	    " is of a later version, ignoring it", len, node_id);
+	quorum->ops->log(quorum->host, LOG_DEBUG, "Ignored a message of %zu bytes from node %"
+	    PRIu32 ", which runs a later version.", len, node_id);
 }
 
 /* --- calls --- */

@@ -181,8 +181,8 @@ deliver_cancel(struct vq *vq)
 	const bool waits = vq->settings.wait_for_all && vq->result.lack != VQ_LACK_NOTHING;
 
 	if (waits)
-		vq->ops->log(vq->host, LOG_NOTICE, "Waiting for all nodes was cancelled by an "
-		    "administrator.");
+		vq->ops->log(vq->host, LOG_NOTICE, "An administrator has cancelled the wait for "
+		    "all nodes (wait_for_all).");
 	vq_flag_all(vq, VQ_INFO_WAITED);
 	vq_compute(vq);
 	/* The last line said that quorum waits for all nodes. */
@@ -202,7 +202,8 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_t 
 		return;
 	if (vq_message_decode(data, len, &message) < 0) {
 		vq->ops->log(vq->host, LOG_WARNING, "Ignored a message of %zu bytes from node %u, "
-		    "which this version does not know.", len, node_id);
+		    "because this version cannot decode it. Check that all nodes run supported "
+		    "versions.", len, node_id);
 		return;
 	}
 	switch (message.type) {

@@ -160,9 +160,9 @@ keys_follow(struct vq *vq)
 			vq->ops->log(vq->host, LOG_WARNING, "The votes cannot be changed while "
 			    "nodes with a newer config_version refuse this node.");
 		else if (r < 0)
-			vq->ops->log(vq->host, LOG_WARNING, "A key of %s was changed to a number "
-			    "that is not possible with the present nodes.  The votes stay as they "
-			    "are.", expected ? "the expected votes" : "the votes of a node");
+			vq->ops->log(vq->host, LOG_WARNING, "The cmap key for %s was set to a "
+			    "number that is not possible with the present nodes. The change is "
+			    "ignored.", expected ? "the expected votes" : "the votes of a node");
 		if (expected)
 			vq->key_expected = 0;
 		else
@@ -306,7 +306,8 @@ half_warn(const struct vq *vq, const struct vq_voters *next)
 
 	if (has_absent && !vq_has_quorum(&vq->ring, current) && next->file != current->file)
 		vq->ops->log(vq->host, LOG_WARNING, "The new votes give quorum to a partition that "
-		    "had none. If the absent nodes get such a file, too, both sides have quorum.");
+		    "had none. If the absent nodes load a similar corosync.conf, both sides have "
+		    "quorum (split brain).");
 }
 
 static void
@@ -332,11 +333,12 @@ vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *nex
 	if (node_id == vq->own_id)
 		vq->proposing = false;
 	if (next->epoch == vq_epoch_forced(record->current.epoch)) {
-		vq->ops->log(vq->host, LOG_WARNING, "By command of an administrator, absent nodes "
-		    "do not vote any more. If they still run, they may have quorum, too.");
+		vq->ops->log(vq->host, LOG_WARNING, "By command of an administrator, quorum was "
+		    "forced without the absent nodes. If they are still running, they may have "
+		    "quorum too (split brain).");
 		if ((next->flags & VQ_WITNESSED) != 0)
 			vq->ops->log(vq->host, LOG_WARNING, "Until these members have written to "
-			    "the witness, absent nodes can start without them.");
+			    "the witness, the absent nodes can get quorum without them.");
 		if (vq->outdated)
 			vq->ops->outdated_override(vq->host);
 		vq_flag_all(vq, VQ_INFO_WAITED);

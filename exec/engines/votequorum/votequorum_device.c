@@ -81,7 +81,7 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 		    "off, use corosync-quorumtool -e.");
 	else if (begins && !vq_device_votes(vq))
 		vq->ops->log(vq->host, LOG_NOTICE, "The vote of the quorum device counts in %llu "
-		    "ms, when absent nodes can no longer have it.",
+		    "ms. Until then, a partition of the absent nodes may still count that vote.",
 		    (unsigned long long) (vq_device_wait_ns(vq) / MS_NS));
 	state_changed(vq);
 	return CS_OK;
@@ -124,8 +124,8 @@ vq_device_close(struct vq *vq, const struct vq_client *client)
 {
 	if (vq->device.client != client)
 		return;
-	vq->ops->log(vq->host, LOG_WARNING, "The quorum device %s has ended, so its votes do not "
-	    "count any more.", vq->device.name);
+	vq->ops->log(vq->host, LOG_WARNING, "The program of the quorum device %s has disconnected "
+	    "without unregistering, so its votes no longer count. Restart it.", vq->device.name);
 	device_end(vq);
 }
 
@@ -135,8 +135,8 @@ vq_device_remove(struct vq *vq)
 	if (vq->device.client == nullptr)
 		return;
 	vq->device.client->was_removed = true;
-	vq->ops->log(vq->host, LOG_NOTICE, "The quorum device %s does not vote any more, because "
-	    "no device is configured.", vq->device.name);
+	vq->ops->log(vq->host, LOG_NOTICE, "The quorum device %s was unregistered, because the "
+	    "reloaded configuration has no device.", vq->device.name);
 	device_end(vq);
 }
 
@@ -301,7 +301,8 @@ ring_renew(struct vq *vq)
 	    || (vq->active && vq_holds(&vq->ring, nullptr, /* device= */ false)))
 		return;
 	vq->ops->log(vq->host, LOG_WARNING, "The vote of the quorum device has expired, because "
-	    "this node or its ring stood still. It is asked for again in a new ring.");
+	    "this node was paused or message delivery was stalled. A new membership is formed so "
+	    "that the device votes again.");
 	if (vq->store->set(vq->host, nullptr, "runtime.force_gather", &yes) == 0)
 		vq->renewed_seq = vq->ring_id.seq;
 }
@@ -342,6 +343,7 @@ vq_device_expire(struct vq *vq, uint64_t now_ns)
 	device->expire_ns = 0;
 	device->alive = device->votes = false;
 	device->answered = true;
-	vq->ops->log(vq->host, LOG_WARNING, "The quorum device %s has not polled in time, so its "
-	    "votes do not count until it does.", device->name);
+	vq->ops->log(vq->host, LOG_WARNING, "The quorum device %s has not reported within its "
+	    "timeout, so its votes do not count until it reports again. Check its program on this "
+	    "node.", device->name);
 }

@@ -52,7 +52,7 @@ is_at_risk(const struct vq *vq)
 daemon_end(const struct vq *vq, const char *why)
 {
 	cs_assert(!vq_is_sure(vq));	/* Q15 */
-	vq->ops->log(vq->host, LOG_WARNING, "%s, so Pacemaker may be fencing it.  The daemon ends "
+	vq->ops->log(vq->host, LOG_WARNING, "%s, so Pacemaker may be fencing it. The daemon exits "
 	    "instead of rejoining, and sbd will reset this machine.", why);
 	vq->ops->fail(vq->host, "Pacemaker may be fencing this node through sbd");
 }

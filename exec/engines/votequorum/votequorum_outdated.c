@@ -46,7 +46,7 @@ vq_outdated_read(struct vq *vq)
 	if (refusals_have_stopped && vq->outdated)
 		vq->ops->log(vq->host, LOG_WARNING, "The votes of this node do not count until it "
 		    "has config_version %" PRIu64 " or has joined a node with that version. If "
-		    "those nodes are lost for good, 'corosync-quorumtool -e' gives quorum without "
+		    "those nodes are lost for good, 'corosync-quorumtool -e' forces quorum without "
 		    "their changes.", version);
 	pmxcfs_read(vq);
 	vq->outdated |= vq->awaits_pmxcfs;

@@ -165,15 +165,17 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 	if (lack == VQ_LACK_NOTHING && !vq->device.votes && !vq_holds(&vq->ring, nullptr, false))
 		return " The quorum device does not vote for this node.";
 	if (lack == VQ_LACK_NOTHING)
-		return " Too few members have answered lately, so they may have gone on without "
-		    "this node.";
+		return " Too few members have responded recently, so they may have formed a "
+		    "membership without this node.";
 	if (lack == VQ_LACK_FREEDOM && vq_any_has(&vq->ring, VQ_INFO_OUTDATED))
-		return vq->has_pmxcfs ? " A member does not count, because it waits for pmxcfs or "
-		    "its configuration is outdated."
-		    : " A member does not count, because its configuration is outdated.";
+		return vq->has_pmxcfs ? " A member does not count towards quorum, because it waits "
+		    "for pmxcfs or its configuration is outdated."
+		    : " A member does not count towards quorum, because its configuration is "
+		    "outdated.";
 	if (lack == VQ_LACK_FREEDOM)
 		return " Quorum waits until absent nodes can no longer count on these members. "
-		    "That ends when they join, or after the silence that the ring tolerates.";
+		    "An absent node may still be quorate with their votes until it joins or the "
+		    "failure timeout has passed.";
 	if (lack == VQ_LACK_ALL_NODES && absent_votes == 0)
 		return " Quorum waits for nodes that have not joined yet (wait_for_all). "
 		    "'corosync-quorumtool -e' changes the expected votes.";
@@ -181,14 +183,16 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 	    && !vq_any_has(&vq->ring, VQ_INFO_WAITED)))
 		return " Quorum waits until all nodes have been present once (wait_for_all).";
 	if (lack == VQ_LACK_MEMORY)
-		return " A member has no stored votes, so absent nodes may know of a change that "
-		    "it has forgotten. If they are off, 'corosync-quorumtool -e' gives quorum.";
+		return " A member has no stored votes in its state directory, so it may have "
+		    "missed a change of the votes. Start the absent nodes. If they are powered "
+		    "off, 'corosync-quorumtool -e' forces quorum.";
 	if (lack == VQ_LACK_OLD_VOTES)
 		return " The new votes of the configuration do not count yet, because absent nodes "
-		    "may have quorum by the old ones. If they are off, delete them from the node "
-		    "list, or use 'corosync-quorumtool -e'.";
+		    "may have quorum with the old ones. If they are powered off, delete them from "
+		    "the node list, or force quorum with 'corosync-quorumtool -e'.";
 	if (vq->ring.too_many_files)
-		return " The members have too many different node lists.";
+		return " The members have too many different node lists. Copy one corosync.conf "
+		    "to all nodes, and reload it.";
 	return nullptr;
 }
 
@@ -220,7 +224,7 @@ newcomers_find(const struct vq *vq, struct text *text)
 	if (nodes.len > 0)
 		text_add(text, " The votes of these nodes do not count until "
 		    "they have been in a partition with quorum:%.*s. 'corosync-quorumtool -e' can "
-		    "give quorum to this one.", (int) LINE_BYTES - 160, nodes.str);
+		    "force quorum in this partition.", (int) LINE_BYTES - 160, nodes.str);
 }
 
 /* These members have another provider, or none. */
@@ -230,8 +234,9 @@ voteless_log(const struct vq *vq)
 	for (size_t i = 0; i < vq->node_count; i++) {
 		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER && !vq->node[i].heard)
 			vq->ops->log(vq->host, LOG_WARNING, "Node %" PRIu32 " does not run "
-			    "votequorum. Its votes do not count, and it continues in each "
-			    "partition.", vq->node[i].node_id);
+			    "votequorum. Its votes do not count, and it provides service even "
+			    "without quorum. Check quorum.provider in its corosync.conf.",
+			    vq->node[i].node_id);
 	}
 }
 
@@ -257,9 +262,7 @@ vq_report_now(struct vq *vq)
 		newcomers_find(vq, &remedy);
 	vq->ops->log(vq->host, vq->was_quorate && !quorate ? LOG_WARNING : LOG_NOTICE, "%s %" PRIu32
 	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s "
-	    "Members:%s.%s%s%s", quorate
-	    ? "This node is within the primary component and will provide service."
-	    : "This node is within the non-primary component and will NOT provide any services.",
+	    "Members:%s.%s%s%s", quorate ? "This node is quorate." : "This node is not quorate.",
 	    result->total_votes, result->expected_votes, result->quorum_votes, remedy.str,
 	    members.str, absent.len > 0 ? " Absent:" : "", absent.str, absent.len > 0 ? "." : "");
 	vq->was_quorate = quorate;
@@ -355,10 +358,10 @@ vq_keys_set(struct vq *vq)
 
 static const char *const awaited[VQ_WAIT_COUNT] = {
 	[VQ_WAIT_PAUSED] = "the other nodes to answer after a pause of this node",
-	[VQ_WAIT_LEASES] = "the first leases of the members",
+	[VQ_WAIT_LEASES] = "the members to confirm the new membership",
 	[VQ_WAIT_DEVICE] = "the vote of the quorum device",
 	[VQ_WAIT_WITNESS] = "the vote of the witness",
-	[VQ_WAIT_BOUND] = "the end of the promises that members have given to absent nodes",
+	[VQ_WAIT_BOUND] = "absent nodes to stop counting the votes of these members",
 };
 
 static uint32_t

@@ -76,8 +76,8 @@ vq_kept(void *instance, const char *name, int error)
 		return;
 	}
 	if (error < 0 && !disk->failed)
-		vq->ops->log(vq->host, LOG_WARNING, "Changes of votes wait, because this node "
-		    "cannot store them: %s", strerror(-error));
+		vq->ops->log(vq->host, LOG_WARNING, "Changes of the votes are delayed, because "
+		    "this node cannot store them in its state directory: %s", strerror(-error));
 	if (error == 0 && disk->failed)
 		vq->ops->log(vq->host, LOG_NOTICE, "This node can store changes of votes again.");
 	disk->failed = error < 0;
@@ -141,13 +141,14 @@ voters_restore(struct vq *vq)
 	if (len == -ENOENT)
 		return;
 	if (len < 0 || vq_stored_decode(disk->data, (size_t) len, &stored) < 0) {
-		vq->ops->log(vq->host, LOG_WARNING, "The stored votes cannot be read, so those of "
-		    "the configuration are used.");
+		vq->ops->log(vq->host, LOG_WARNING, "The votes in the state directory cannot be "
+		    "read, so those of corosync.conf are used.");
 		return;
 	}
 	if (!is_ours(vq, &stored)) {
-		vq->ops->log(vq->host, LOG_NOTICE, "The stored votes are not used, because they "
-		    "belong to another %s.", stored.has_settings ? "cluster" : "configuration");
+		vq->ops->log(vq->host, LOG_NOTICE, "The votes in the state directory are ignored, "
+		    "because they belong to another %s.",
+		    stored.has_settings ? "cluster" : "configuration");
 		return;
 	}
 	vq->renamed = vq->names_differ = stored.has_settings && stored.cluster != disk->cluster;
@@ -157,14 +158,14 @@ voters_restore(struct vq *vq)
 	}
 	/* Only format 1 has such voters.  They would bind all nodes that this one meets. */
 	if ((stored.record.current.flags & VQ_FORCED) != 0) {
-		vq->ops->log(vq->host, LOG_NOTICE, "The stored votes are not used, because they "
-		    "were forced.");
+		vq->ops->log(vq->host, LOG_NOTICE, "The votes in the state directory are ignored, "
+		    "because they were forced. Forced quorum ends when the daemon restarts.");
 		return;
 	}
 	if (vq_start_discards(&vq->settings, &stored.record)) {
 		vq->ops->log(vq->host, LOG_WARNING, "quorum.expected_votes is so low that two "
-		    "parts of a divided cluster can have quorum. It counts instead of the stored "
-		    "votes.");
+		    "partitions can have quorum at once. It replaces the votes in the state "
+		    "directory.");
 		return;
 	}
 	vq->ring.record = stored.record;

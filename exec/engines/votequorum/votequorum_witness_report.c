@@ -27,17 +27,17 @@ static const struct {
 	[VQ_HEALTH_FAILS] = { "fails", "witness: fails", "it cannot be ", "" },
 	[VQ_HEALTH_INVALID] = { "invalid", "witness: invalid", "it is damaged, or belongs to "
 	    "another cluster or node list", ADVICE },
-	[VQ_HEALTH_RESTORED] = { "restored", "witness: restored", "it lacks a record that it has "
-	    "had, so it was restored, cloned or cached", ADVICE },
+	[VQ_HEALTH_RESTORED] = { "restored", "witness: restored", "its data is older than this "
+	    "node has read before, so the storage was restored, cloned or cached", ADVICE },
 	[VQ_HEALTH_UNUSED] = { "unused", nullptr, "", "" },
 	[VQ_HEALTH_OUTSIDER] = { "unused", nullptr, "votequorum does not run on node ", "" },
-	[VQ_HEALTH_SLOW] = { "slow", "witness: works", "the six requests of a claim take longer "
-	    "than witness_timeout", " Raise that time, or use quicker storage." },
+	[VQ_HEALTH_SLOW] = { "slow", "witness: works", "the six reads and writes for its vote take "
+	    "longer than witness_timeout", " Raise that timeout, or use faster storage." },
 };
 
 static const char *const faults[] = {
-	[VQ_WITNESS_FINE] = "the file of this node differs from the voters that are in effect",
-	[VQ_WITNESS_BAD_ID] = "the file lacks its path or a valid witness_id",
+	[VQ_WITNESS_FINE] = "corosync.conf on this node differs from the votes that are in effect",
+	[VQ_WITNESS_BAD_ID] = "corosync.conf lacks its path or a valid witness_id",
 	[VQ_WITNESS_OTHER_NODES] = "it was made for another node list",
 	[VQ_WITNESS_COUNT] = "the number of nodes is odd or above 16",
 	[VQ_WITNESS_VOTES] = "the nodes do not have one vote each",
@@ -104,19 +104,20 @@ vq_witness_remedy(const struct vq *vq, struct text *text)
 		text_add(text, ".");
 	} else if (!vq->witness.lost && !vq->remembers) {
 		text_add(text, " The witness cannot give its vote, because this node has no stored "
-		    "votes. If the absent nodes are off, 'corosync-quorumtool -e' gives quorum.");
+		    "votes in its state directory. If the absent nodes are powered off, "
+		    "'corosync-quorumtool -e' forces quorum.");
 	} else if (!vq->witness.lost) {
 		text_add(text, " Quorum waits for the vote of the witness.");
 	} else if (vq->claim.known.heirs == 0) {
-		text_add(text, " The witness cannot give its vote, because all nodes have not been "
-		    "together since it was made.");
+		text_add(text, " The witness cannot give its vote, because the cluster has not "
+		    "been complete since the witness was created. Start all nodes.");
 	} else {
 		text_add(text, " The witness belongs to %s ",
 		    __builtin_popcount(vq->claim.known.heirs) == 1 ? "node" : "the nodes");
 		nodes_add(vq, vq->claim.known.heirs, text);
-		text_add(text, ", which went on without these members or stopped later. If they "
-		    "are off, 'corosync-quorumtool -e' gives quorum, but the data here may be "
-		    "old.");
+		text_add(text, ", which continued without these members or stopped later. Start or "
+		    "reconnect the absent nodes. If they are powered off, 'corosync-quorumtool -e' "
+		    "forces quorum, but the data here may be outdated.");
 	}
 	return true;
 }

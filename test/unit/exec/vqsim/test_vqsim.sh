@@ -104,8 +104,8 @@ expect 'a clean leave, and wrong words' 0 3 'allow_downscale: 1' \
     'leave 3\ndown\ndown x\nfly 1\nup 99:1\nup 4' <<'END'
 0: nodes 1 2 3; 3 of 3 votes, 2 needed: quorate
 0: nodes 1 2; 2 of 2 votes, 2 needed: quorate
-which nodes? For example: 1,2 or 1:3,4
-'x' is no list of nodes such as 1,2 or 1:3,4
+the command needs a list of nodes, such as 1,2 or 1:3,4
+'x' is not a list of nodes such as 1,2 or 1:3,4
 unknown command 'fly'; try help
 '99:1': partitions are numbers from 0 to 15
 0: nodes 1 2 4; 3 of 3 votes, 2 needed: quorate
@@ -152,7 +152,7 @@ expect 'the rules that have decided' 0 4 'auto_tie_breaker: 1' 'split 1:3,4\nwhy
 0: nodes 1 2; 2 of 4 votes, 3 needed: quorate
 1: nodes 3 4; 2 of 4 votes, 3 needed: NOT quorate
 partition 0: R31 (quorate) by R4 (half with the tie breaker)
-partition 1: R22 (no quorum in the current set) by R7 (too few votes)
+partition 1: R22 (no quorum with the current votes) by R7 (too few votes)
 END
 
 # The answer to "why" after these commands.
@@ -207,7 +207,7 @@ logged 'a node that does not vote since it has left' 3 'allow_downscale: 1' 'lea
     "$returns 1 more vote join. Members: 2. Absent: 1."
 logged 'a node that comes back and does not vote' 3 'allow_downscale: 1' 'leave 3\ndown 1\nup 3' \
     "$returns 1 more vote join. The votes of these nodes do not count until they have been in a \
-partition with quorum: 3. 'corosync-quorumtool -e' can give quorum to this one. \
+partition with quorum: 3. 'corosync-quorumtool -e' can force quorum in this partition. \
 Members: 2 3. Absent: 1."
 logged 'a quorum device that fails' 2 'device { model: net; votes: 1 }' \
     'qdevice on 1\ndown 2\nqdevice off 1\nup 3\ndown 3' \

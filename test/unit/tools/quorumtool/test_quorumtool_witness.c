@@ -18,16 +18,17 @@ static const struct { const char *members, *heirs, *able, *flags, *verdict; } ca
 	{ "1234", "1234", "12", "ue",
 	    "Only a half with one of the nodes 1 2, because the nodes 3 4 cannot use the witness" },
 	{ "123", "12", "1", "ue", "Only a complete half with node 1, because node 4 is absent, and "
-	    "node 3 is no heir, and node 2 cannot use the witness" },
-	{ "1234", "", "", "ue", "No half, because the nodes 1 2 3 4 are no heirs" },
+	    "node 3 did not take part in the last claim, and node 2 cannot use the witness" },
+	{ "1234", "", "", "ue",
+	    "No half, because the nodes 1 2 3 4 did not take part in the last claim" },
 	{ "1234", "", "", "e", "No half, because the nodes 1 2 3 4 cannot use the witness" },
 	{ "1234", "", "", "", "No half by this witness, because it is not in effect" },
 	{ "12", "12", "", "ev", "This half, because it has the vote of the witness" },
 	{ "12", "1234", "2", "e", "This half, when it has won the vote of the witness" },
 	{ "12", "234", "", "ue", "Not this half, because node 2 cannot use the witness" },
 	{ "12", "34", "", "ue",
-	    "Not this half, because the nodes 3 4 went on without it or stopped later" },
-	{ "12", "", "", "ue", "Not this half, because the witness has no heirs yet" },
+	    "Not this half, because the nodes 3 4 continued without it or stopped later" },
+	{ "12", "", "", "ue", "Not this half, because no members have claimed the witness yet" },
 	{ "1", "1234", "1", "ue",
 	    "Not these members, because they are fewer than half of the nodes" },
 };
@@ -76,7 +77,7 @@ START_TEST(the_verdict_has_its_reasons)
 
 	case_set(_i);
 	print(/* hex= */ false);
-	(void) snprintf(line, sizeof line, "\nCould go on:      %s\n", cases[_i].verdict);
+	(void) snprintf(line, sizeof line, "\nCan continue:     %s\n", cases[_i].verdict);
 	ck_assert_msg(strstr(printed, line) != nullptr, "%s", printed);
 }
 END_TEST
@@ -89,9 +90,9 @@ START_TEST(ids_follow_the_option_and_texts_make_no_lines)
 	print(/* hex= */ true);
 	ck_assert_str_eq(printed, "Path:             /w\\x0AQuorum:\n"
 	    "State:            fails, because it\\x0A5 is gone\n"
-	    "Heirs:            0x00000003 0x00000004\n"
+	    "Last claimed by:  0x00000003 0x00000004\n"
 	    "Protected:        No\n"
-	    "Could go on:      Not this half, because the nodes 0x00000003 0x00000004 went on "
+	    "Can continue:     Not this half, because the nodes 0x00000003 0x00000004 continued "
 	    "without it or stopped later\n");
 }
 END_TEST

@@ -163,8 +163,8 @@ START_TEST(a_wait_without_a_limit_names_none)
 		ck_assert_int_lt(vq_sync_process(vq), 0);
 		vq_lease_look(vq);
 	}
-	ck_assert_ptr_nonnull(strstr(wait_lines, "the first leases of the members."));
-	ck_assert_ptr_null(strstr(strstr(wait_lines, "first leases") + 1, "first leases"));
+	ck_assert_ptr_nonnull(strstr(wait_lines, "the members to confirm the new membership."));
+	ck_assert_ptr_null(strstr(strstr(wait_lines, "to confirm") + 1, "to confirm"));
 	world_free(world);
 }
 END_TEST
