@@ -3,7 +3,7 @@
 
 # pkg-config files: the same names as the distributions'.  What programs ask these for is the level
 # of the interface, not the version of our package.
-API_VERSION = 3.1.7
+API_VERSION = 3.2.0
 PC_FILES = lib/corosync.pc
 nodist_pkgconfig_DATA = $(PC_FILES)
 EXTRA_DIST += $(PC_FILES:=.in)

@@ -17,13 +17,14 @@
  *   - Several threads may use one handle.  Callbacks run in the thread that dispatches and may call
  *     every function here, cmap_finalize() included.
  */
-#ifndef COROSYNC_CMAP_H
-#define COROSYNC_CMAP_H
+#ifndef COROSYNC_CMAP_H_DEFINED
+#define COROSYNC_CMAP_H_DEFINED
 
 #include <stddef.h>
 #include <stdint.h>
 
 #include <corosync/corotypes.h>
+#include <corosync/hdb.h>	/* Programs rely on the system headers that it includes. */
 
 #ifdef __cplusplus
 extern "C" {

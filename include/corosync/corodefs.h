@@ -4,8 +4,8 @@
  * Constants for programs that were written for the Corosync Cluster Engine.  This project does not
  * use them.
  */
-#ifndef COROSYNC_CORODEFS_H
-#define COROSYNC_CORODEFS_H
+#ifndef CORODEFS_H_DEFINED
+#define CORODEFS_H_DEFINED
 #include <netinet/in.h>
 
 /* The well-known service ids.  Some of them have no engine here. */

@@ -20,11 +20,12 @@
  *   - Sizes are in bytes.  The length of a group's name includes a zero byte at its end only if the
  *     caller counts it.
  */
-#ifndef COROSYNC_CPG_H
-#define COROSYNC_CPG_H
+#ifndef COROSYNC_CPG_H_DEFINED
+#define COROSYNC_CPG_H_DEFINED
 
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/socket.h>
 #include <sys/uio.h>
 #include <netinet/in.h>
 

@@ -4,8 +4,8 @@
  * The handle database, with the names that programs for the Corosync Cluster Engine use.  It comes
  * from libqb, so a program that calls it must link libqb.  This project does not use it.
  */
-#ifndef COROSYNC_HDB_H
-#define COROSYNC_HDB_H
+#ifndef HDB_H_DEFINED
+#define HDB_H_DEFINED
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
@@ -36,10 +36,34 @@ typedef qb_handle_t hdb_handle_t;
 #define hdb_iterator_reset		qb_hdb_iterator_reset
 #define hdb_iterator_next		qb_hdb_iterator_next
 #define hdb_base_convert		qb_hdb_base_convert
-#define hdb_nocheck_convert		qb_hdb_nocheck_convert
 
-#define hdb_database_lock		pthread_mutex_lock
-#define hdb_database_unlock		pthread_mutex_unlock
-#define hdb_database_lock_init(mutex)	pthread_mutex_init(mutex, NULL)
-#define hdb_database_lock_destroy	pthread_mutex_destroy
+static inline unsigned long long
+hdb_nocheck_convert(unsigned int handle)
+{
+	return qb_hdb_nocheck_convert(handle);
+}
+
+static inline void
+hdb_database_lock(pthread_mutex_t *mutex)
+{
+	(void) pthread_mutex_lock(mutex);
+}
+
+static inline void
+hdb_database_unlock(pthread_mutex_t *mutex)
+{
+	(void) pthread_mutex_unlock(mutex);
+}
+
+static inline void
+hdb_database_lock_init(pthread_mutex_t *mutex)
+{
+	(void) pthread_mutex_init(mutex, NULL);
+}
+
+static inline void
+hdb_database_lock_destroy(pthread_mutex_t *mutex)
+{
+	(void) pthread_mutex_destroy(mutex);
+}
 #endif

@@ -16,8 +16,8 @@
  *   - Several threads may use one handle.  Callbacks run in the thread that dispatches.  They may
  *     call every function here, quorum_finalize() included.
  */
-#ifndef COROSYNC_QUORUM_H
-#define COROSYNC_QUORUM_H
+#ifndef COROSYNC_QUORUM_H_DEFINED
+#define COROSYNC_QUORUM_H_DEFINED
 #include <stdint.h>
 
 #include <corosync/corotypes.h>

@@ -8,8 +8,8 @@
  * Before sam_initialize() and after sam_finalize() every other function returns CS_ERR_BAD_HANDLE,
  * unless a pointer is NULL.  Nothing is supervised before sam_start().
  */
-#ifndef COROSYNC_SAM_H
-#define COROSYNC_SAM_H
+#ifndef COROSYNC_SAM_H_DEFINED
+#define COROSYNC_SAM_H_DEFINED
 #include <stddef.h>
 
 #include <corosync/corotypes.h>

@@ -251,7 +251,8 @@ test_unit_exec_totem_wire_test_wire_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_exec_totem_wire_test_wire_level_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 
 # --- include ---
-unit_scripts += test/unit/include/test_headers.sh
+unit_scripts += test/unit/include/test_headers.sh test/unit/include/test_declarations.sh
+EXTRA_DIST += test/unit/include/declarations.py
 
 # --- include/corosync/ipc ---
 unit_tests += test/unit/include/corosync/ipc/test_ring
