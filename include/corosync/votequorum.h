@@ -6,8 +6,8 @@
  *
  * What <corosync/quorum.h> says in general about errors, threads and callbacks also holds here.
  */
-#ifndef COROSYNC_VOTEQUORUM_H
-#define COROSYNC_VOTEQUORUM_H
+#ifndef COROSYNC_VOTEQUORUM_H_DEFINED
+#define COROSYNC_VOTEQUORUM_H_DEFINED
 #include <stdint.h>
 
 #include <corosync/corotypes.h>
@@ -34,7 +34,7 @@ typedef uint64_t votequorum_handle_t;
 #define VOTEQUORUM_INFO_QDEVICE_ALIVE		128
 #define VOTEQUORUM_INFO_QDEVICE_CAST_VOTE	256
 #define VOTEQUORUM_INFO_QDEVICE_MASTER_WINS	512
-#define VOTEQUORUM_INFO_QDEVICE_HAS_EXTRA_INFO	1024	/* never set */
+#define VOTEQUORUM_INFO_QDEVICE_HAS_EXTRA_INFO	1024
 
 #define VOTEQUORUM_NODESTATE_MEMBER		1
 #define VOTEQUORUM_NODESTATE_DEAD		2
@@ -64,7 +64,8 @@ typedef struct {
 	uint64_t seq;
 } votequorum_ring_id_t;
 
-/* Quorum was computed again.  The list has all known nodes, also those that are not members. */
+/* Quorum was computed for a new ring, or was gained or lost.  The list also has absent nodes, and
+ * at its end the registered device, with the id VOTEQUORUM_QDEVICE_NODEID. */
 typedef void (*votequorum_quorum_notification_fn_t)(votequorum_handle_t handle, uint64_t context,
     uint32_t quorate, uint32_t node_list_entries, votequorum_node_t node_list[]);
 /* A new ring has begun, and quorum is about to be computed.  A quorum device votes with
@@ -84,6 +85,7 @@ typedef enum {
 	VOTEQUORUM_MODEL_V1 = 1
 } votequorum_model_t;
 
+/* The extra information of a node was set or cleared.  Each new ring repeats it. */
 typedef void (*votequorum_qdevice_extra_info_fn_t)(votequorum_handle_t handle, uint64_t context,
     uint32_t nodeid, uint32_t size, void *extra_info);
 
@@ -92,7 +94,7 @@ typedef struct {
 	votequorum_quorum_notification_fn_t votequorum_quorum_notify_fn;
 	votequorum_expectedvotes_notification_fn_t votequorum_expectedvotes_notify_fn;
 	votequorum_nodelist_notification_fn_t votequorum_nodelist_notify_fn;
-	votequorum_qdevice_extra_info_fn_t votequorum_qdevice_extra_info_fn;	/* never called */
+	votequorum_qdevice_extra_info_fn_t votequorum_qdevice_extra_info_fn;
 } votequorum_model_v1_data_t;
 
 /* --- the connection --- */
@@ -101,9 +103,9 @@ typedef struct {
  * starting.  CS_ERR_ACCESS: this user may not connect.  CS_ERR_LIBRARY: there is no daemon, or
  * votequorum is not configured there. */
 cs_error_t votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks);
-/* The same with the callbacks of `model_data`.  CS_ERR_INVALID_PARAM: its model is unknown. */
+/* The same with the callbacks of `model_data`. */
 cs_error_t votequorum_model_initialize(votequorum_handle_t *handle,
-    votequorum_model_v1_data_t *model_data);
+    const votequorum_model_v1_data_t *model_data);
 cs_error_t votequorum_finalize(votequorum_handle_t handle);
 /* Get a descriptor for poll() that is readable when there are events. */
 cs_error_t votequorum_fd_get(votequorum_handle_t handle, int *fd);
@@ -153,9 +155,13 @@ cs_error_t votequorum_qdevice_poll(votequorum_handle_t handle, const char *name,
 /* Allow or forbid that this node has quorum whenever its device votes.  The same errors. */
 cs_error_t votequorum_qdevice_master_wins(votequorum_handle_t handle, const char *name,
     unsigned int allow);
-/* This daemon keeps no extra information of devices, so both give CS_ERR_NOT_SUPPORTED. */
+/* Get the extra information of a node; `nodeid` 0 means this one.  `extra_info` must have room for
+ * VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE bytes.  CS_ERR_NOT_EXIST: there is no such node. */
 cs_error_t votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int nodeid,
     uint32_t *size, void *extra_info);
+/* Publish the extra information of this node to all members; `size` 0 clears it.
+ * CS_ERR_NOT_EXIST: no device is registered.  CS_ERR_INVALID_PARAM: it is too long.
+ * CS_ERR_ACCESS: this user may not change the cluster. */
 cs_error_t votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t size,
     const void *extra_info);
 

@@ -15,6 +15,7 @@
 
 struct quorum {
 	struct session session;
+	quorum_model_t model;
 	quorum_notification_fn_t notify_v0;
 	quorum_v1_quorum_notification_fn_t notify_v1;
 	quorum_v1_nodelist_notification_fn_t nodes_v1;
@@ -45,6 +46,7 @@ callbacks_take(struct quorum *quorum, quorum_model_t model, const quorum_model_d
 
 	if (model != QUORUM_MODEL_V0 && model != QUORUM_MODEL_V1)
 		return CS_ERR_INVALID_PARAM;
+	quorum->model = model;
 	if (data == nullptr)
 		return CS_OK;
 	if (model == QUORUM_MODEL_V0) {
@@ -129,7 +131,7 @@ quorum_context_set(quorum_handle_t handle, const void *context)
 
 /* --- events --- */
 
-static bool
+static void
 event_nodes(const struct quorum *quorum, quorum_handle_t handle, const struct client_record *record)
 {
 	const uint32_t *list = (const uint32_t *) record->data + sizeof(struct quorum_wire_nodes)
@@ -137,18 +139,17 @@ event_nodes(const struct quorum *quorum, quorum_handle_t handle, const struct cl
 	struct quorum_wire_nodes head;
 
 	if (quorum->nodes_v1 == nullptr || record->len < sizeof head)
-		return false;
+		return;
 	memcpy(&head, record->data, sizeof head);
 	if (record->len - sizeof head != sizeof *list * ((uint64_t) head.member_count
 	    + head.joined_count + head.left_count))
-		return false;
+		return;
 	CLIENT_OUTSIDE(quorum->nodes_v1(handle, (struct quorum_ring_id) { head.ring_rep,
 	    head.ring_seq }, head.member_count, list, head.joined_count, list + head.member_count,
 	    head.left_count, list + head.member_count + head.joined_count));
-	return true;
 }
 
-static bool
+static void
 event_quorum(const struct quorum *quorum, quorum_handle_t handle,
     const struct client_record *record)
 {
@@ -158,10 +159,10 @@ event_quorum(const struct quorum *quorum, quorum_handle_t handle,
 	struct quorum_wire_quorum head;
 
 	if (record->len < sizeof head)
-		return false;
+		return;
 	memcpy(&head, record->data, sizeof head);
 	if (record->len - sizeof head != (uint64_t) head.member_count * sizeof *from.list)
-		return false;
+		return;
 	if (quorum->notify_v0 != nullptr)
 		CLIENT_OUTSIDE(quorum->notify_v0(handle, head.quorate, head.ring_seq,
 		    head.member_count, from.list));
@@ -169,20 +170,22 @@ event_quorum(const struct quorum *quorum, quorum_handle_t handle,
 		CLIENT_OUTSIDE(quorum->notify_v1(handle, head.quorate,
 		    (struct quorum_ring_id) { head.ring_rep, head.ring_seq }, head.member_count,
 		    from.list));
-	return quorum->notify_v0 != nullptr || quorum->notify_v1 != nullptr;
 }
 
-/* Events without a callback are skipped, and so are those of a later daemon. */
+/* An event counts for CS_DISPATCH_ONE even without a callback.  Those that the model lacks are
+ * skipped, and so are those of a later daemon. */
 static cs_error_t
-event(void *quorum, uint64_t handle, const struct client_record *record)
+event(void *object, uint64_t handle, const struct client_record *record)
 {
-	bool called = false;
+	const struct quorum *quorum = object;
 
-	if (record->function == QUORUM_EVENT_NODES)
-		called = event_nodes(quorum, handle, record);
+	if (record->function == QUORUM_EVENT_NODES && quorum->model == QUORUM_MODEL_V1)
+		event_nodes(quorum, handle, record);
 	else if (record->function == QUORUM_EVENT_QUORUM)
-		called = event_quorum(quorum, handle, record);
-	return called ? CS_OK : CS_ERR_TRY_AGAIN;
+		event_quorum(quorum, handle, record);
+	else
+		return CS_ERR_TRY_AGAIN;
+	return CS_OK;
 }
 
 cs_error_t

@@ -19,10 +19,11 @@
 static_assert(sizeof(votequorum_node_t) == sizeof(struct vq_wire_state), "same layout");
 static_assert(offsetof(votequorum_node_t, state) == offsetof(struct vq_wire_state, state),
     "same layout");
+static_assert(VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE == VQ_WIRE_EXTRA_BYTES, "same limit");
 
 struct votequorum {
 	struct session session;
-	votequorum_callbacks_t callbacks;
+	votequorum_model_v1_data_t callbacks;
 };
 
 static struct client_handles handles = {
@@ -32,31 +33,32 @@ static struct client_handles handles = {
 /* --- the connection --- */
 
 cs_error_t
-votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks)
+votequorum_model_initialize(votequorum_handle_t *handle,
+    const votequorum_model_v1_data_t *model_data)
 {
 	struct votequorum *votequorum;
 
+	/* Corosync 3 ignores the member `model`, so programs may leave it unset. */
 	if (handle == nullptr)
 		return CS_ERR_INVALID_PARAM;
 	votequorum = client_calloc(1, sizeof *votequorum);
 	if (votequorum == nullptr)
 		return CS_ERR_NO_MEMORY;
-	if (callbacks != nullptr)
-		votequorum->callbacks = *callbacks;
+	if (model_data != nullptr)
+		votequorum->callbacks = *model_data;
 	return session_begin(&handles, &votequorum->session, "votequorum", /* data_rings= */ false,
 	    handle);
 }
 
 cs_error_t
-votequorum_model_initialize(votequorum_handle_t *handle, votequorum_model_v1_data_t *model_data)
+votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks)
 {
-	if (model_data == nullptr)
-		return votequorum_initialize(handle, nullptr);
-	if (model_data->model != VOTEQUORUM_MODEL_V1)
-		return CS_ERR_INVALID_PARAM;
-	return votequorum_initialize(handle, &(votequorum_callbacks_t) {
-	    model_data->votequorum_quorum_notify_fn, model_data->votequorum_expectedvotes_notify_fn,
-	    model_data->votequorum_nodelist_notify_fn });
+	if (callbacks == nullptr)
+		return votequorum_model_initialize(handle, nullptr);
+	return votequorum_model_initialize(handle, &(votequorum_model_v1_data_t) {
+	    VOTEQUORUM_MODEL_V1, callbacks->votequorum_quorum_notify_fn,
+	    callbacks->votequorum_expectedvotes_notify_fn, callbacks->votequorum_nodelist_notify_fn,
+	    nullptr });
 }
 
 cs_error_t
@@ -98,70 +100,88 @@ list_of(const struct client_record *record, size_t head_len, uint32_t count, siz
 	    : nullptr;
 }
 
-static bool
-event_nodes(const votequorum_callbacks_t *callbacks, uint64_t handle,
+static void
+event_nodes(const votequorum_model_v1_data_t *callbacks, uint64_t handle,
     const struct client_record *record)
 {
 	struct vq_wire_nodes head;
 	uint32_t *list;
 
 	if (callbacks->votequorum_nodelist_notify_fn == nullptr || record->len < sizeof head)
-		return false;
+		return;
 	memcpy(&head, record->data, sizeof head);
 	list = list_of(record, sizeof head, head.count, sizeof *list);
 	if (list == nullptr)
-		return false;
+		return;
 	CLIENT_OUTSIDE(callbacks->votequorum_nodelist_notify_fn(handle, head.context,
 	    (votequorum_ring_id_t) { head.ring_rep, head.ring_seq }, head.count, list));
-	return true;
 }
 
-static bool
-event_quorum(const votequorum_callbacks_t *callbacks, uint64_t handle,
+static void
+event_quorum(const votequorum_model_v1_data_t *callbacks, uint64_t handle,
     const struct client_record *record)
 {
 	struct vq_wire_quorum head;
 	votequorum_node_t *list;
 
 	if (callbacks->votequorum_quorum_notify_fn == nullptr || record->len < sizeof head)
-		return false;
+		return;
 	memcpy(&head, record->data, sizeof head);
 	list = list_of(record, sizeof head, head.count, sizeof *list);
 	if (list == nullptr)
-		return false;
+		return;
 	CLIENT_OUTSIDE(callbacks->votequorum_quorum_notify_fn(handle, head.context, head.quorate,
 	    head.count, list));
-	return true;
 }
 
-static bool
-event_expected(const votequorum_callbacks_t *callbacks, uint64_t handle,
+static void
+event_expected(const votequorum_model_v1_data_t *callbacks, uint64_t handle,
     const struct client_record *record)
 {
 	struct vq_wire_expected head;
 
 	if (callbacks->votequorum_expectedvotes_notify_fn == nullptr || record->len != sizeof head)
-		return false;
+		return;
 	memcpy(&head, record->data, sizeof head);
 	CLIENT_OUTSIDE(callbacks->votequorum_expectedvotes_notify_fn(handle, head.context,
 	    head.expected_votes));
-	return true;
 }
 
-/* Events without a callback are skipped, and so are those of a later daemon. */
+static void
+event_extra(const votequorum_model_v1_data_t *callbacks, uint64_t handle,
+    const struct client_record *record)
+{
+	struct vq_wire_extra_head head;
+	void *data;
+
+	if (callbacks->votequorum_qdevice_extra_info_fn == nullptr || record->len < sizeof head)
+		return;
+	memcpy(&head, record->data, sizeof head);
+	data = list_of(record, sizeof head, head.len, 1);
+	if (data == nullptr)
+		return;
+	CLIENT_OUTSIDE(callbacks->votequorum_qdevice_extra_info_fn(handle, head.context,
+	    head.node_id, head.len, data));
+}
+
+/* An event counts for CS_DISPATCH_ONE even without a callback.  Those of a later daemon are
+ * skipped. */
 static cs_error_t
 event(void *object, uint64_t handle, const struct client_record *record)
 {
-	const votequorum_callbacks_t *callbacks = &((const struct votequorum *) object)->callbacks;
-	bool called = false;
+	const struct votequorum *votequorum = object;
 
 	if (record->function == VQ_EVENT_NODES)
-		called = event_nodes(callbacks, handle, record);
+		event_nodes(&votequorum->callbacks, handle, record);
 	else if (record->function == VQ_EVENT_QUORUM)
-		called = event_quorum(callbacks, handle, record);
+		event_quorum(&votequorum->callbacks, handle, record);
 	else if (record->function == VQ_EVENT_EXPECTED)
-		called = event_expected(callbacks, handle, record);
-	return called ? CS_OK : CS_ERR_TRY_AGAIN;
+		event_expected(&votequorum->callbacks, handle, record);
+	else if (record->function == VQ_EVENT_EXTRA)
+		event_extra(&votequorum->callbacks, handle, record);
+	else
+		return CS_ERR_TRY_AGAIN;
+	return CS_OK;
 }
 
 cs_error_t
@@ -296,25 +316,32 @@ votequorum_qdevice_master_wins(votequorum_handle_t handle, const char *name, uns
 	    &(struct vq_wire_device) { .value = allow });
 }
 
-/* The next functions exist so that programs for later versions of Corosync can be loaded. */
-static cs_error_t
-unsupported(votequorum_handle_t handle)
+cs_error_t
+votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int nodeid, uint32_t *size,
+    void *extra_info)
 {
-	const void *context;
-	cs_error_t error = session_context(&handles, handle, &context);
+	struct vq_wire_node ask = { .node_id = nodeid };
+	const struct iovec iov = { .iov_base = &ask, .iov_len = sizeof ask };
+	struct vq_wire_extra found;
+	cs_error_t error;
 
-	return error != CS_OK ? error : CS_ERR_NOT_SUPPORTED;
+	if (size == nullptr || extra_info == nullptr)
+		return CS_ERR_INVALID_PARAM;
+	*size = 0;
+	error = session_call(&handles, handle, VQ_CALL_EXTRA_GET, &iov, 1, &found, sizeof found);
+	if (error != CS_OK)
+		return error;
+	if (found.len > sizeof found.data)
+		return CS_ERR_LIBRARY;
+	*size = found.len;
+	memcpy(extra_info, found.data, found.len);
+	return CS_OK;
 }
 
 cs_error_t
-votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int, uint32_t *,
-    void *)
+votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t size, const void *extra_info)
 {
-	return unsupported(handle);
-}
-
-cs_error_t
-votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t, const void *)
-{
-	return unsupported(handle);
+	if (size > VQ_WIRE_EXTRA_BYTES || (size > 0 && extra_info == nullptr))
+		return CS_ERR_INVALID_PARAM;
+	return session_order(&handles, handle, VQ_CALL_EXTRA_SET, extra_info, size);
 }

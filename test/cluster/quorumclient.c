@@ -291,7 +291,7 @@ on_order_expected(votequorum_handle_t, uint64_t, uint32_t)
 	order_add('e');
 }
 
-/* The quorum callback comes before that of the expected votes, as the manual says. */
+/* A change of the votes that keeps quorum causes only the callback for the expected votes. */
 static void
 calls_order(void)
 {
@@ -302,12 +302,12 @@ calls_order(void)
 	must("votequorum_initialize", votequorum_initialize(&handle, &callbacks));
 	CHECK(votequorum_trackstart(handle, 1, CS_TRACK_CHANGES_ONLY), CS_OK);
 	CHECK(votequorum_setexpected(handle, 4), CS_OK);
+	CHECK(votequorum_setexpected(handle, 3), CS_OK);
 	for (int i = 0; i < 200 && strlen(order) < 2; i++) {
 		(void) usleep(10000);
 		CHECK(votequorum_dispatch(handle, CS_DISPATCH_ALL), CS_OK);
 	}
-	CHECK_NUMBER(strcmp(order, "qe") == 0, 1);
-	CHECK(votequorum_setexpected(handle, 3), CS_OK);
+	CHECK_NUMBER(strcmp(order, "ee") == 0, 1);
 	CHECK(votequorum_finalize(handle), CS_OK);
 }
 
@@ -357,7 +357,7 @@ calls(void)
 	CHECK(votequorum_context_set(handle, &fd), CS_OK);
 	CHECK(votequorum_context_get(handle, &context), CS_OK);
 	CHECK_NUMBER(context == &fd, 1);
-	CHECK(votequorum_trackstart(handle, 1, 0), CS_ERR_INVALID_PARAM);
+	CHECK(votequorum_trackstart(handle, 1, 0), CS_OK);
 	CHECK(votequorum_trackstop(handle), CS_ERR_NOT_EXIST);
 	CHECK(votequorum_trackstart(handle, 1, CS_TRACK_CHANGES), CS_OK);
 	CHECK(votequorum_trackstart(handle, 1, CS_TRACK_CHANGES), CS_ERR_EXIST);

@@ -21,7 +21,7 @@
 #define STATUS_INQUORATE	2	/* of -s */
 
 enum command { COMMAND_STATUS, COMMAND_MONITOR, COMMAND_LIST, COMMAND_VOTES, COMMAND_EXPECTED,
-	COMMAND_UNREGISTER, COMMAND_PREDICT };
+	COMMAND_UNREGISTER, COMMAND_PREDICT, COMMAND_WATCH, COMMAND_EXTRA };
 
 enum { OPTION_JSON = 256, OPTION_PREDICT };
 
@@ -31,6 +31,8 @@ struct options {
 	unsigned int nodeid;		/* 0: this node */
 	unsigned int votes, expected;
 	const char *steps;
+	const char *extra;		/* NULL: clear it */
+	bool watches_quorum, watches_extra;
 };
 
 static void
@@ -51,6 +53,9 @@ usage(const char *program)
 	    "  -i             show node IP addresses instead of the resolved name\n"
 	    "  -o <a|n|i>     order by [a] IP address (default), [n] name, [i] nodeid\n"
 	    "  -f             forcefully unregister a quorum device *DANGEROUS* (*)\n"
+	    "  -W <q|x|qx>    watch [q] quorum, [x] the extra information of quorum devices (*)\n"
+	    "  -X <string>    set the extra information of this node's quorum device (*)\n"
+	    "  -C             clear the extra information of this node's quorum device (*)\n"
 	    "  -h             show this help text\n"
 	    "  -V             show version and exit\n\n"
 	    "  (*) Starred items only work if votequorum is the quorum provider for corosync\n\n",
@@ -65,7 +70,7 @@ do_show(const struct daemon *daemon, const struct options *options)
 	static struct status status;
 
 	do {
-		if (!daemon_status(daemon, options->look.addresses, &status))
+		if (!daemon_status(daemon, &options->look, &status))
 			return EXIT_FAILURE;
 		status_print(&status, &options->look, options->command == COMMAND_LIST);
 		if (options->command == COMMAND_MONITOR && !options->look.json)
@@ -188,6 +193,10 @@ act(const struct options *options)
 		return EXIT_FAILURE;
 	if (options->command == COMMAND_UNREGISTER)
 		status = do_unregister(&daemon);
+	else if (options->command == COMMAND_EXTRA)
+		status = extra_set(&daemon, options->extra);
+	else if (options->command == COMMAND_WATCH)
+		status = watch_run(&daemon, options->watches_quorum, options->watches_extra);
 	else if (options->command == COMMAND_VOTES || options->command == COMMAND_EXPECTED)
 		status = do_change(&daemon, options);
 	else
@@ -233,6 +242,18 @@ order_parse(const char *text, enum order *ret_order)
 	return true;
 }
 
+static bool
+watch_parse(const char *text, struct options *options)
+{
+	options->watches_quorum |= strchr(text, 'q') != nullptr;
+	options->watches_extra |= strchr(text, 'x') != nullptr;
+	if (strpbrk(text, "qx") != nullptr)
+		return true;
+	(void) fprintf(stderr, "Invalid watch option. valid watch options are q(quorum) or "
+	    "x(qdevice extra info)\n");
+	return false;
+}
+
 /* False after a message.  tidy: flat switch */
 static bool
 option_take(int option, struct options *options)
@@ -261,6 +282,17 @@ option_take(int option, struct options *options)
 	case 'n':
 		return number_parse(optarg, 1, UINT_MAX, "The nodeid was not valid, try a positive "
 		    "number", &options->nodeid);
+	case 'W':
+		options->command = COMMAND_WATCH;
+		return watch_parse(optarg, options);
+	case 'X':
+	case 'C':
+		options->command = COMMAND_EXTRA;
+		options->extra = option == 'X' ? optarg : nullptr;
+		return true;
+	case 'a':
+		options->look.all_links = true;
+		return true;
 	case 'H':
 		options->look.hex = true;
 		return true;
@@ -279,7 +311,7 @@ option_take(int option, struct options *options)
 	case OPTION_JSON:
 		options->look.json = true;
 		return true;
-	default:	/* tidy: open set: -a, because a node has one address */
+	default:	/* tidy: open set: main() has taken the others */
 		return true;
 	}
 }
@@ -287,6 +319,7 @@ option_take(int option, struct options *options)
 int
 main(int argc, char **argv)
 {
+	static const char shorts[] = "VHaslpmfe:v:hin:o:W:X:C";
 	static const struct option longs[] = {
 		{ "json", no_argument, nullptr, OPTION_JSON },
 		{ "predict", required_argument, nullptr, OPTION_PREDICT },
@@ -297,7 +330,7 @@ main(int argc, char **argv)
 	struct options options = { .command = COMMAND_STATUS };
 	int option;
 
-	while ((option = getopt_long(argc, argv, "VHaslpmfe:v:hin:o:", longs, nullptr)) != -1) {
+	while ((option = getopt_long(argc, argv, shorts, longs, nullptr)) != -1) {
 		if (option == 'V') {
 			(void) printf(PROGRAM " version: %s\n", PACKAGE_VERSION);
 			return EXIT_SUCCESS;

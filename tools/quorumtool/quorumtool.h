@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <corosync/cfg.h>
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 
@@ -18,12 +19,18 @@
 #define NAME_BYTES		256u
 #define PROVIDER_VOTES		"corosync_votequorum"
 
+/* The libraries of Corosync before 3.2.0 lack these.  This program starts with them, to say so. */
+#pragma weak votequorum_model_initialize
+#pragma weak votequorum_get_qdevice_extra_info
+#pragma weak votequorum_set_qdevice_extra_info
+
 static_assert(NODES_MAX <= WITNESS_IDS_MAX, "all nodes fit into a list of ids");
 
 enum order { ORDER_ADDRESS, ORDER_NAME, ORDER_ID };
 
 struct look {				/* what to show, and how */
 	bool addresses;			/* instead of names */
+	bool all_links;			/* a name or address for each link */
 	bool hex;			/* node ids */
 	bool devices;			/* show their column in any case */
 	bool json;
@@ -33,7 +40,10 @@ struct look {				/* what to show, and how */
 struct member {
 	uint32_t id;
 	char name[NAME_BYTES];
-	uint32_t votes, flags;		/* with PROVIDER_VOTES only */
+	char further[(CFG_MAX_LINKS - 1) * (NAME_BYTES + 2)];	/* ", NAME" for its other links */
+	uint32_t votes, flags;		/* with PROVIDER_VOTES only, like the rest */
+	uint32_t extra_len;
+	uint8_t extra[VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE];
 };
 
 struct status {
@@ -64,10 +74,13 @@ struct daemon {
 bool daemon_connect(struct daemon *daemon);
 void daemon_disconnect(struct daemon *daemon);
 /* Wait for the next event, the first of which comes at once, and collect what belongs to it. */
-bool daemon_status(const struct daemon *daemon, bool names_are_addresses, struct status *status);
+bool daemon_status(const struct daemon *daemon, const struct look *look, struct status *status);
 
 void status_print(struct status *status, const struct look *look, bool members_only);
 void witness_print(const struct status *status, bool hex);
-/* Returns the exit status. */
+void extra_print(const uint8_t *data, size_t len);
+/* These return the exit status.  The text NULL clears the extra information. */
 int prediction_show(const char *steps);
+int extra_set(const struct daemon *daemon, const char *text);
+int watch_run(const struct daemon *daemon, bool quorum, bool extra);
 #endif

@@ -10,6 +10,7 @@
 
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
+#include <corosync/util/text.h>
 
 #include "tools/common/patience.h"
 #include "tools/quorumtool/quorumtool.h"
@@ -158,7 +159,30 @@ name_resolve(const char *address, char name[NAME_BYTES])
 }
 
 static void
-names_get(const struct daemon *daemon, bool addresses, struct status *status)
+further_names_get(const struct daemon *daemon, bool addresses, struct member *member)
+{
+	corosync_cfg_node_address_t links[CFG_MAX_LINKS];
+	struct text text = text_begin(member->further, sizeof member->further);
+	int count = 0;
+
+	if (corosync_cfg_get_node_addrs(daemon->cfg, member->id, CFG_MAX_LINKS, &count, links)
+	    != CS_OK)
+		return;
+	for (int i = 1; i < count; i++) {
+		struct sockaddr_in6 address;
+		char number[NAME_BYTES] = "", name[NAME_BYTES];
+
+		memcpy(&address, links[i].address, sizeof address);
+		(void) getnameinfo((const struct sockaddr *) &address, sizeof address, number,
+		    sizeof number, nullptr, 0, NI_NUMERICHOST);
+		if (!addresses)
+			name_resolve(number, name);
+		text_add(&text, ", %s", addresses ? number : name);
+	}
+}
+
+static void
+names_get(const struct daemon *daemon, const struct look *look, struct status *status)
 {
 	static corosync_cfg_node_t node[NODES_MAX];
 	size_t count = 0;
@@ -176,36 +200,50 @@ names_get(const struct daemon *daemon, bool addresses, struct status *status)
 			at++;
 		if (at == count || at == NODES_MAX)
 			continue;
-		if (addresses || node[at].name[0] != '\0')
+		if (look->all_links)
+			further_names_get(daemon, look->addresses, member);
+		if (look->addresses || node[at].name[0] != '\0')
 			(void) snprintf(member->name, sizeof member->name, "%s",
-			    addresses ? node[at].address : node[at].name);
+			    look->addresses ? node[at].address : node[at].name);
 		else
 			name_resolve(node[at].address, member->name);
 	}
 }
 
 static cs_error_t
-votes_get(const struct daemon *daemon, struct status *status)
+member_votes_get(const struct daemon *daemon, struct member *member)
 {
 	struct votequorum_info info;
+	const cs_error_t error = votequorum_getinfo(daemon->votes, member->id, &info);
+
+	if (error != CS_OK)
+		return error;
+	member->votes = info.node_votes;
+	member->flags = info.flags;
+	if ((info.flags & VOTEQUORUM_INFO_QDEVICE_HAS_EXTRA_INFO) == 0)
+		return CS_OK;
+	return votequorum_get_qdevice_extra_info(daemon->votes, member->id, &member->extra_len,
+	    member->extra);
+}
+
+static cs_error_t
+votes_get(const struct daemon *daemon, struct status *status)
+{
 	cs_error_t error = votequorum_getinfo(daemon->votes, 0, &status->votes);
 
-	for (size_t i = 0; error == CS_OK && i < status->count; i++) {
-		error = votequorum_getinfo(daemon->votes, status->member[i].id, &info);
-		if (error == CS_OK) {
-			status->member[i].votes = info.node_votes;
-			status->member[i].flags = info.flags;
-		}
-	}
+	for (size_t i = 0; error == CS_OK && i < status->count; i++)
+		error = member_votes_get(daemon, &status->member[i]);
 	return error;
 }
 
 bool
-daemon_status(const struct daemon *daemon, bool names_are_addresses, struct status *status)
+daemon_status(const struct daemon *daemon, const struct look *look, struct status *status)
 {
 	cs_error_t error;
 
-	*status = (struct status) { .own_id = daemon->own_id, .has_votes = daemon->votes != 0 };
+	memset(status, 0, sizeof *status);
+	status->own_id = daemon->own_id;
+	status->has_votes = daemon->votes != 0;
 	memcpy(status->provider, daemon->provider, sizeof status->provider);
 	error = quorum_context_set(daemon->quorum, status);
 	if (error == CS_OK)
@@ -223,7 +261,7 @@ daemon_status(const struct daemon *daemon, bool names_are_addresses, struct stat
 	if (error != CS_OK)
 		(void) fprintf(stderr, "Unable to get node info: %s\n", cs_strerror(error));
 	else
-		names_get(daemon, names_are_addresses, status);
+		names_get(daemon, look, status);
 	patience_end();
 	return error == CS_OK;
 }

@@ -118,6 +118,12 @@ members_print(const struct status *status, const struct look *look)
 		if (devices)
 			(void) printf("%10s ", words);
 		text_show(member->name);
+		text_show(member->further);
+		if (member->extra_len > 0) {
+			(void) fputs(" [", stdout);
+			extra_print(member->extra, member->extra_len);
+			(void) putchar(']');
+		}
 		(void) puts(member->id == status->own_id ? " (local)" : "");
 	}
 	if (has_device(flags))
@@ -175,13 +181,19 @@ text_print(const struct status *status, const struct look *look)
 /* --- JSON --- */
 
 static json_object *
-device_json(uint32_t flags)
+device_json(const struct member *member)
 {
+	const uint32_t flags = member->flags;
+	char hex[2 * sizeof member->extra + 1];
 	json_object *device = json_new_object();
 
 	json_add_bool(device, "alive", (flags & VOTEQUORUM_INFO_QDEVICE_ALIVE) != 0);
 	json_add_bool(device, "votes", (flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0);
 	json_add_bool(device, "master_wins", (flags & VOTEQUORUM_INFO_QDEVICE_MASTER_WINS) != 0);
+	for (size_t i = 0; i < member->extra_len; i++)
+		(void) snprintf(hex + 2 * i, 3, "%02x", member->extra[i]);
+	if (member->extra_len > 0)
+		json_add_string(device, "extra_info", hex);
 	return device;
 }
 
@@ -196,7 +208,7 @@ member_json(const struct status *status, const struct member *member)
 	if (status->has_votes)
 		json_add_uint(object, "votes", member->votes);
 	if (has_device(member->flags))
-		json_add(object, "device", device_json(member->flags));
+		json_add(object, "device", device_json(member));
 	return object;
 }
 

@@ -51,7 +51,6 @@ struct quorum {
 	struct cs_ring_id ring;		/* the last ring that was activated, as clients know it */
 	struct nodes members;
 	bool quorate;
-	uint32_t expected_votes, total_votes, quorum_votes;
 	LIST_HEAD(, client) clients;
 };
 
@@ -208,21 +207,15 @@ static bool
 result_take(struct quorum *quorum, const struct cs_quorum *result)
 {
 	const bool quorate = result->quorate && quorum->members.count > 0;
-	const bool same = quorum->quorate == quorate
-	    && quorum->expected_votes == result->expected_votes
-	    && quorum->total_votes == result->total_votes
-	    && quorum->quorum_votes == result->quorum_votes;
 
+	if (quorate == quorum->quorate)
+		return false;
 	/* Alerts for Corosync 3 match this line.  The quorum provider logs the votes. */
-	if (quorate != quorum->quorate)
-		quorum->ops->log(quorum->host, LOG_NOTICE, "This node is within the %s.", quorate
-		    ? "primary component and will provide service"
-		    : "non-primary component and will NOT provide any services");
+	quorum->ops->log(quorum->host, LOG_NOTICE, "This node is within the %s.", quorate
+	    ? "primary component and will provide service"
+	    : "non-primary component and will NOT provide any services");
 	quorum->quorate = quorate;
-	quorum->expected_votes = result->expected_votes;
-	quorum->total_votes = result->total_votes;
-	quorum->quorum_votes = result->quorum_votes;
-	return !same;
+	return true;
 }
 
 static void

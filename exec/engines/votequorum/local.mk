@@ -5,7 +5,7 @@ votequorum_la_SOURCES = exec/engines/votequorum/votequorum.c exec/engines/votequ
 	exec/engines/votequorum/votequorum_engine.h exec/engines/votequorum/votequorum_lease.c \
 	exec/engines/votequorum/votequorum_message.c exec/engines/votequorum/votequorum_message.h \
 	exec/engines/votequorum/votequorum_nodes.c exec/engines/votequorum/votequorum_fence.c \
-	exec/engines/votequorum/votequorum_report.c \
+	exec/engines/votequorum/votequorum_report.c exec/engines/votequorum/votequorum_extra.c \
 	exec/engines/votequorum/votequorum_settings.c exec/engines/votequorum/votequorum_store.c \
 	exec/engines/votequorum/votequorum_sync.c exec/engines/votequorum/votequorum_check.c \
 	exec/engines/votequorum/votequorum_tie.c exec/engines/votequorum/votequorum_wait.c \

@@ -126,15 +126,17 @@ static void
 vq_quorum(void *instance, const struct cs_quorum *)
 {
 	struct vq *vq = instance;
+	const struct cs_quorum *told = &vq->told;
 
-	vq_event_quorum(vq, vq->news);
+	if (vq->news && vq->expected_told != told->expected_votes)
+		vq_event_expected(vq);
+	vq_event_quorum(vq, told->quorate != vq->quorate_told || told->ring.seq != vq->ring_told);
+	vq->quorate_told = told->quorate;
+	vq->ring_told = told->ring.seq;
 	if (!vq->news)
 		return;
 	vq->news = false;
 	vq_report(vq);
-	if (vq->expected_told != vq->told.expected_votes)
-		vq_event_expected(vq);
-	vq->expected_told = vq->told.expected_votes;
 }
 
 static void
@@ -235,6 +237,9 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t, const void *data, size_t 
 	case VQ_MESSAGE_STAND:
 		vq_deliver_stand(vq, node, &message);
 		break;
+	case VQ_MESSAGE_EXTRA:
+		vq_deliver_extra(vq, node, &message);
+		break;
 	}
 }
 
@@ -318,6 +323,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 	vq->own_id = vq->ops->node_id(host);
 	vq->witness.started_ns = vq_now_ns(vq);
 	LIST_INIT(&vq->clients);
+	LIST_INIT(&vq->extras);
 	r = vq_settings_begin(vq);
 	if (r < 0) {
 		free(vq);
@@ -337,6 +343,13 @@ vq_init(struct cs_host *host, void **ret_instance)
 	return 0;
 }
 
+static void
+vq_exit(void *instance)
+{
+	vq_extra_end(instance);
+	free(instance);
+}
+
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
@@ -347,7 +360,7 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.description = "corosync vote quorum service v1.0",
 	.subsystem = "VOTEQ",
 	.init = vq_init,
-	.exit = free,
+	.exit = vq_exit,
 	.conn_open = vq_conn_open,
 	.conn_close = vq_conn_close,
 	.request = vq_request,

@@ -53,6 +53,8 @@ vq_flush(struct vq *vq)
 			return;
 		vq->unsent &= ~what;
 	}
+	if (vq->active)
+		(void) vq_extra_send(vq);
 }
 
 void
@@ -285,6 +287,8 @@ vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes)
 		raise_send(vq, vq->ring.raised_votes);
 	vq_raised_set(vq, raised_votes);
 	vq_compute(vq);
+	if (vq->active)
+		vq_event_expected(vq);
 	if (node_id == vq->own_id && !vq->proposing)
 		vq_requester_end(vq, fits ? CS_OK : CS_ERR_INVALID_PARAM);
 	vq_propose_due(vq);

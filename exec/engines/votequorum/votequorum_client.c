@@ -88,27 +88,56 @@ vq_event_nodes(struct vq *vq, struct vq_client *client)
 	    head.count * sizeof ids[0]);
 }
 
-/* The table keeps a deleted node until the next ring.  Programs see it only while it is a voter. */
+/* Programs see a node of the file once it has joined.  The table keeps a deleted node until the
+ * next ring, but they see it only while it is a voter. */
 static bool
 node_is_shown(const struct vq *vq, const struct vq_node *node)
 {
 	const bool is_gone = node->removed && node->state == VOTEQUORUM_NODESTATE_DEAD;
 
+	if (!node->has_joined)
+		return node->node_id == vq->own_id;
 	return !is_gone || vq_voter_find(vq->result.voters, node->node_id) != nullptr;
+}
+
+void
+vq_event_extra(struct vq *vq, struct vq_client *client, uint32_t node_id, const void *data,
+    size_t len)
+{
+	struct vq_wire_extra_head head = { .node_id = node_id, .len = (uint32_t) len };
+
+	event_send(vq, client, VQ_EVENT_EXTRA, &head.context, &head, sizeof head, data, len);
+}
+
+/* The present state ends with the extra information. */
+static void
+extras_tell(struct vq *vq, struct vq_client *client)
+{
+	for (const struct vq_node *node = vq->node; node < vq->node + vq->node_count; node++) {
+		const struct vq_extra *extra = vq_extra_of(vq, node->node_id);
+
+		if (extra != nullptr && node_is_shown(vq, node))
+			vq_event_extra(vq, client, node->node_id, extra->data, extra->len);
+	}
 }
 
 static void
 event_quorum(struct vq *vq, struct vq_client *client)
 {
 	struct vq_wire_quorum head = { .quorate = vq->told.quorate };
-	struct vq_wire_state states[VQ_NODES_MAX];
+	struct vq_wire_state states[VQ_NODES_MAX + 1];
 
 	for (const struct vq_node *node = vq->node; node < vq->node + vq->node_count; node++)
 		if (node_is_shown(vq, node))
 			states[head.count++] = (struct vq_wire_state) { node->node_id,
 			    node->state };
+	/* As in Corosync 3, the device comes last, and has no state. */
+	if (vq->device.client != nullptr)
+		states[head.count++] = (struct vq_wire_state) { VOTEQUORUM_QDEVICE_NODEID, 0 };
 	event_send(vq, client, VQ_EVENT_QUORUM, &head.context, &head, sizeof head, states,
 	    head.count * sizeof states[0]);
+	if (client->awaits_state)
+		extras_tell(vq, client);
 	client->awaits_state = false;
 }
 
@@ -129,6 +158,7 @@ vq_event_expected(struct vq *vq)
 {
 	struct vq_wire_expected head = { .expected_votes = vq->result.expected_votes };
 
+	vq->expected_told = head.expected_votes;
 	event_send(vq, nullptr, VQ_EVENT_EXPECTED, &head.context, &head, sizeof head, nullptr, 0);
 }
 
@@ -144,9 +174,11 @@ info_flags(const struct vq *vq, const struct vq_node *node)
 		{ VQ_INFO_MASTER_WINS, VOTEQUORUM_INFO_QDEVICE_MASTER_WINS },
 	};
 	const struct vq_settings *settings = &vq->settings;
+	const bool has_extra = vq_extra_of(vq, node->node_id) != nullptr;
 	/* This node knows its own state before the others have heard of it. */
 	const uint32_t ours = node->flags | (node->node_id == vq->own_id ? vq_own_flags(vq) : 0);
 	uint32_t result = (vq_is_sure(vq) ? VOTEQUORUM_INFO_QUORATE : 0)
+	    | (has_extra ? VOTEQUORUM_INFO_QDEVICE_HAS_EXTRA_INFO : 0)
 	    | (vq_has_two_node(vq) ? VOTEQUORUM_INFO_TWONODE : 0)
 	    | (settings->wait_for_all ? VOTEQUORUM_INFO_WAIT_FOR_ALL : 0)
 	    | (settings->last_man_standing ? VOTEQUORUM_INFO_LAST_MAN_STANDING : 0)
@@ -192,16 +224,10 @@ quorum_shown(const struct vq *vq)
 }
 
 static void
-call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_node *ask)
+info_reply(const struct vq *vq, const struct vq_client *client, const struct vq_node *node)
 {
-	const struct vq_node *node = vq_node_find(vq, ask->node_id == 0 ? vq->own_id
-	    : ask->node_id);
 	struct vq_wire_info info = { .reply.error = CS_OK };
 
-	if (node == nullptr || !node_is_shown(vq, node)) {
-		vq_reply(vq, client, CS_ERR_NOT_EXIST);
-		return;
-	}
 	info.node_id = node->node_id;
 	info.node_state = node->state;
 	info.node_votes = vq_votes_of(vq, node);
@@ -216,12 +242,33 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 }
 
 static void
+extra_reply(const struct vq *vq, const struct vq_client *client, const struct vq_extra *extra)
+{
+	struct vq_wire_extra reply = { .reply.error = CS_OK };
+
+	if (extra != nullptr) {
+		reply.len = extra->len;
+		memcpy(reply.data, extra->data, extra->len);
+	}
+	vq->ops->reply(vq->host, client->conn, &reply, sizeof reply);
+}
+
+static void
+call_node(struct vq *vq, const struct vq_client *client, uint32_t function, uint32_t node_id)
+{
+	const struct vq_node *node = vq_node_find(vq, node_id == 0 ? vq->own_id : node_id);
+
+	if (node == nullptr || !node_is_shown(vq, node))
+		vq_reply(vq, client, CS_ERR_NOT_EXIST);
+	else if (function == VQ_CALL_INFO)
+		info_reply(vq, client, node);
+	else
+		extra_reply(vq, client, vq_extra_of(vq, node->node_id));
+}
+
+static void
 call_track(struct vq *vq, struct vq_client *client, const struct vq_wire_track *track)
 {
-	if (track->flags == 0 && !client->tracks) {
-		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
-		return;
-	}
 	vq_reply(vq, client, client->tracks ? CS_ERR_EXIST : CS_OK);
 	if (!client->tracks)
 		client->context = track->context;
@@ -270,7 +317,13 @@ vq_request(void *instance, struct cs_conn *conn, const struct cs_request *reques
 		vq_question_answer(vq, client, request);
 		return;
 	}
-	if (request->function >= VQ_CALL_DEVICE_REGISTER) {
+	if (request->function == VQ_CALL_EXTRA_SET) {
+		vq_reply(vq, client, vq->ops->conn_may_change(vq->host, conn)
+		    ? vq_extra_set(vq, request->data, request->len) : CS_ERR_ACCESS);
+		return;
+	}
+	if (request->function >= VQ_CALL_DEVICE_REGISTER
+	    && request->function != VQ_CALL_EXTRA_GET) {
 		call_device(vq, client, request);
 		return;
 	}
@@ -284,8 +337,8 @@ vq_request(void *instance, struct cs_conn *conn, const struct cs_request *reques
 		return;
 	}
 	memcpy(&ask, request->data, len);
-	if (request->function == VQ_CALL_INFO)
-		call_info(vq, client, &ask.node);
+	if (request->function == VQ_CALL_INFO || request->function == VQ_CALL_EXTRA_GET)
+		call_node(vq, client, request->function, ask.node.node_id);
 	else if (request->function == VQ_CALL_TRACK)
 		call_track(vq, client, &ask.track);
 	else if (!vq->ops->conn_may_change(vq->host, conn))

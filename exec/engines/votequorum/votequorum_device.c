@@ -36,6 +36,7 @@ static void
 device_end(struct vq *vq)
 {
 	vq->device = (struct vq_device) { .client = nullptr };
+	vq_extra_clear(vq);
 	state_changed(vq);
 }
 

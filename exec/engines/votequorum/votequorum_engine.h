@@ -34,6 +34,7 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	bool pleads;			/* it has said before that it has quorum to lose */
 	bool confirmed;			/* it has stored record.next */
 	bool removed;			/* from the node list, since the daemon started */
+	bool has_joined;		/* any ring of this daemon */
 	bool present;			/* it is in the ring, */
 	uint64_t incarnation;		/* with this start of its daemon, */
 	bool leaving;			/* which has said that it is about to leave */
@@ -65,6 +66,15 @@ struct vq_device {
 	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
 	uint64_t mature_ns;		/* its run of votes counts from then on */
 	uint64_t resumed_ns;		/* the same after a pause that outlasted its timeout */
+};
+
+struct vq_extra {			/* the extra information of a node's quorum device */
+	LIST_ENTRY(vq_extra) link;
+	uint32_t node_id;
+	uint64_t incarnation;		/* of the daemon that has sent it */
+	uint64_t serial;		/* of its last delivered message */
+	uint32_t len;			/* 0: it was cleared */
+	uint8_t data[];
 };
 
 /* Messages that multicast() has not accepted yet. */
@@ -148,6 +158,8 @@ struct vq {
 	bool has_wait_keys;
 	bool news;			/* clients and the log do not know that yet */
 	bool was_quorate;		/* as the log says */
+	bool quorate_told;		/* by the last event about quorum, */
+	uint64_t ring_told;		/* which was for this ring */
 	uint32_t expected_told;		/* expected votes of the last event about them */
 	/* By the places in `ring`: the lease of a member that has parted ends then; 0: it has
 	 * not. */
@@ -181,6 +193,9 @@ struct vq {
 	uint64_t renewed_seq;		/* and this one was ended for that reason */
 	struct vq_witness witness;
 	struct vq_claim claim;
+	LIST_HEAD(, vq_extra) extras;
+	uint64_t extra_serial;		/* counts the values of this node */
+	bool extra_sent;		/* its last one, in the newest ring */
 	LIST_HEAD(, vq_client) clients;
 };
 
@@ -321,6 +336,20 @@ void vq_event_nodes(struct vq *vq, struct vq_client *client);	/* NULL: to all th
 /* To the clients that wait for their first event, and news also to all that track. */
 void vq_event_quorum(struct vq *vq, bool is_news);
 void vq_event_expected(struct vq *vq);
+void vq_event_extra(struct vq *vq, struct vq_client *client, uint32_t node_id, const void *data,
+    size_t len);
+
+/* votequorum_extra.c: the extra information of quorum devices */
+const struct vq_extra *vq_extra_of(const struct vq *vq, uint32_t node_id);	/* or NULL */
+void vq_extra_end(struct vq *vq);
+/* These change that of this node. */
+cs_error_t vq_extra_set(struct vq *vq, const void *data, size_t len);
+void vq_extra_clear(struct vq *vq);
+/* A new ring has begun, and the table of nodes has it. */
+void vq_extra_ring(struct vq *vq);
+/* Send that of this node, unless the newest ring has it.  0 or -errno. */
+int vq_extra_send(struct vq *vq);
+void vq_deliver_extra(struct vq *vq, const struct vq_node *node, const struct vq_message *message);
 
 /* votequorum_question.c: the request for a prediction */
 void vq_question_answer(const struct vq *vq, struct vq_client *client,

@@ -3,6 +3,8 @@
  */
 #include <errno.h>
 
+#include <corosync/ipc/votequorum_wire.h>
+
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/engines/votequorum/votequorum_message.h"
@@ -13,6 +15,7 @@
 #define RUN_SHIFT	24u
 
 static_assert(VQ_NODE_VOTES_MAX >> RUN_SHIFT == 0 && VQ_NODES_MAX <= 256, "a run fits a byte");
+static_assert(11 + VQ_WIRE_EXTRA_BYTES <= VQ_MESSAGE_BYTES_MAX, "EXTRA fits a message");
 
 static void
 put_voters(struct buf_writer *out, const struct vq_voters *voters, bool runs)
@@ -164,6 +167,11 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		buf_put_u64(&out, message->config);
 		put_heirs(&out, &message->heirs);
 		break;
+	case VQ_MESSAGE_EXTRA:
+		buf_put_u64(&out, message->serial);
+		buf_put_u16(&out, (uint16_t) message->extra_len);
+		buf_put_bytes(&out, message->extra, message->extra_len);
+		break;
 	}
 	cs_assert(buf_writer_ok(&out));
 	return buf_written(&out);
@@ -216,6 +224,12 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 		message.flags = buf_get_u32(&in);
 		message.config = buf_get_u64(&in);
 		valid = get_heirs(&in, &message.heirs);
+		break;
+	case VQ_MESSAGE_EXTRA:
+		message.serial = buf_get_u64(&in);
+		message.extra_len = buf_get_u16(&in);
+		message.extra = buf_get_bytes(&in, message.extra_len);
+		valid = message.extra_len <= VQ_WIRE_EXTRA_BYTES;
 		break;
 	default:	/* tidy: open set: a later version may have more */
 		return -EBADMSG;

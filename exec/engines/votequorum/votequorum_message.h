@@ -18,6 +18,7 @@
  *                voters ended
  *   PROPOSE_SET  u8 8, set
  *   RAISE        u8 9, u32 raised votes
+ *   EXTRA        u8 11, u64 serial, u16 length, the extra information of the sender's device
  *
  * Only with a witness, at any time in a ring:
  *
@@ -51,6 +52,7 @@ enum vq_message_type : uint8_t {
 	VQ_MESSAGE_PROPOSE_SET = 8,
 	VQ_MESSAGE_RAISE = 9,
 	VQ_MESSAGE_STAND = 10,
+	VQ_MESSAGE_EXTRA = 11,
 };
 
 /* A member sets these flags in its message STAND. */
@@ -84,6 +86,9 @@ struct vq_message {
 	struct vq_record record;	/* INFO, SETS; PROPOSE_SET: only `next` */
 	struct vq_voters file, ended;	/* SETS */
 	struct vq_heirs heirs;		/* STAND */
+	uint64_t serial;		/* EXTRA */
+	const uint8_t *extra;		/* EXTRA; it points into the decoded bytes */
+	size_t extra_len;
 };
 
 /* Returns the length. */

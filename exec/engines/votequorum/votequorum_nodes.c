@@ -108,7 +108,7 @@ vq_nodes_ring(struct vq *vq, const struct cs_configuration *configuration)
 		struct vq_node *node = vq_node_obtain(vq, configuration->members[i].node_id);
 
 		node->state = VOTEQUORUM_NODESTATE_MEMBER;
-		node->present = true;
+		node->present = node->has_joined = true;
 		node->incarnation = configuration->members[i].incarnation;
 	}
 	removed_forget(vq);

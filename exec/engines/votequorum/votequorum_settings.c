@@ -207,6 +207,9 @@ reload_end(struct vq *vq)
 	if (had_device && vq->settings.file.device_votes == 0)
 		vq_device_remove(vq);
 	vq_compute(vq);
+	/* In Corosync 3, the reload of each member causes this event. */
+	for (size_t i = 0; i < vq->ring.count; i++)
+		vq_event_expected(vq);
 	vq_witness_report(vq);
 	if (vq->active && !vq->news && !vq->told.quorate && vq->settings.file.file != file)
 		vq_report(vq);

@@ -38,6 +38,7 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq_outdated_read(vq);	/* The report of the keys would follow our announcement. */
 	vq_nodes_ring(vq, configuration);
 	vq_device_ring(vq);
+	vq_extra_ring(vq);
 	vq_event_nodes(vq, nullptr);
 }
 
@@ -115,7 +116,7 @@ vq_sync_process(void *instance)
 	const uint64_t now_ns = vq_now_ns(vq);
 	struct vq_waits waits = { .last = VQ_WAIT_NONE };
 
-	if (vq_fence_announce(vq) < 0)
+	if (vq_fence_announce(vq) < 0 || vq_extra_send(vq) < 0)
 		return -EAGAIN;
 	vq_pause_look(vq, now_ns);
 	/* Nothing arrives while a member pauses or is cut off, so the early time begins again.  An

@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #define VQ_WIRE_NAME_BYTES	256u	/* of a quorum device, with the zero byte */
+#define VQ_WIRE_EXTRA_BYTES	4096u	/* of its extra information, at most */
 
 /* Each reply begins with struct vq_wire_reply. */
 enum vq_wire_call : uint32_t {
@@ -25,6 +26,8 @@ enum vq_wire_call : uint32_t {
 	VQ_CALL_DEVICE_MASTER_WINS = 10, /* vq_wire_device; `value`: allowed? -> vq_wire_reply */
 	/* A string of steps -> vq_wire_prediction. */
 	VQ_CALL_PREDICT = 11,
+	VQ_CALL_EXTRA_GET = 12,		/* vq_wire_node -> vq_wire_extra */
+	VQ_CALL_EXTRA_SET = 13,		/* the bytes -> vq_wire_reply */
 };
 
 /* Only to clients that track. */
@@ -32,6 +35,7 @@ enum vq_wire_event : uint32_t {
 	VQ_EVENT_NODES = 1,		/* vq_wire_nodes, then node ids: a new ring has begun */
 	VQ_EVENT_QUORUM = 2,		/* vq_wire_quorum, then a vq_wire_state each */
 	VQ_EVENT_EXPECTED = 3,		/* vq_wire_expected */
+	VQ_EVENT_EXTRA = 4,		/* vq_wire_extra_head, then the bytes */
 };
 
 struct vq_wire_reply {
@@ -77,6 +81,13 @@ struct vq_wire_info {			/* as struct votequorum_info */
 	char device_name[VQ_WIRE_NAME_BYTES];
 };
 
+struct vq_wire_extra {
+	struct vq_wire_reply reply;
+	uint32_t len;
+	uint32_t zero;
+	uint8_t data[VQ_WIRE_EXTRA_BYTES];
+};
+
 enum vq_wire_verdict { VQ_VERDICT_NO, VQ_VERDICT_YES, VQ_VERDICT_DEVICE, VQ_VERDICT_WITNESS };
 
 struct vq_wire_prediction {
@@ -112,6 +123,12 @@ struct vq_wire_expected {
 	uint64_t context;
 	uint32_t expected_votes;
 	uint32_t zero;
+};
+
+struct vq_wire_extra_head {
+	uint64_t context;
+	uint32_t node_id;
+	uint32_t len;
 };
 
 static_assert(sizeof(struct vq_wire_device) == 272, "same layout for 32 and 64 bits");

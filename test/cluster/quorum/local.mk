@@ -9,9 +9,12 @@ cluster_tests += test/cluster/quorum/device.test test/cluster/quorum/lease.test 
 	test/cluster/quorum/outdated_votes.test test/cluster/quorum/outdated_yields.test \
 	test/cluster/quorum/qnetd.test test/cluster/quorum/quorum.test \
 	test/cluster/quorum/quorum_changes.test test/cluster/quorum/quorum_device.test \
-	test/cluster/quorum/quorum_predict.test test/cluster/quorum/voters.test
-check_PROGRAMS += test/cluster/quorum/votemodel
+	test/cluster/quorum/quorum_predict.test test/cluster/quorum/voters.test \
+	test/cluster/quorum/tiebreaker.test
+check_PROGRAMS += test/cluster/quorum/tiebreaker test/cluster/quorum/votemodel
 EXTRA_DIST += test/cluster/quorum/quorum.bash
+test_cluster_quorum_tiebreaker_SOURCES = test/cluster/quorum/tiebreaker.c
+test_cluster_quorum_tiebreaker_LDADD = libvotequorum.la
 test_cluster_quorum_votemodel_SOURCES = test/cluster/quorum/votemodel.c
 test_cluster_quorum_votemodel_CFLAGS = $(AM_CFLAGS) -Wno-unused-parameter
 test_cluster_quorum_votemodel_LDADD = libvotequorum.la

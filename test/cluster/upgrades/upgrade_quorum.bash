@@ -285,10 +285,34 @@ device_check()
 
 device_told() { tail -n 1 "$1" | grep -q "quorum 1 $2"; }	# FILE NODE:STATE...
 
+# Only the new nodes have the extra information of a device.  The old one logs that it ignores the
+# message, which has 11 bytes and the text.  These lines are deleted, because they are expected.
+extra_check()
+{
+	local t0 ignored='Ignored a message of 15 bytes from node 2'
+	note "the extra information of a quorum device"
+	cluster_new 3
+	watched_start 1 old
+	watched_start 2 new
+	ok_soon "two nodes have quorum" told_last 1 2 1 2
+	t0=$(now)
+	spawn "$work/device2" 2 new test/cluster/quorumclient device witness 0
+	ok_soon "a new node sets it" run 2 new corosync-quorumtool -X key
+	watched_start 3 new
+	ok_soon "another new node gets it" says 'n2 \[key\]$' 3 new corosync-quorumtool -l
+	ok_soon "all have quorum beside that message" told_last 1 3 1 2 3
+	ok "the old node lists the members without it" says ' n2$' 1 new corosync-quorumtool -l
+	ok "and has ignored the message" log_gets 1 "$ignored"
+	ok "no node lost quorum because of it" quorum_kept "$t0" 1 2
+	node_stop KILL 1 2 3
+	sed -i "/$ignored/d" "$work/n1/old.log"
+}
+
 case_device()
 {
 	local i t0
 	device_check
+	extra_check
 	note "commands beside a quorum device"
 	cluster_new 2 "device {" "model: net" "votes: 1" "}"
 	nodes_start old new

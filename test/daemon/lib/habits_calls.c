@@ -419,7 +419,8 @@ static void
 votequorum_round(void)
 {
 	MUST(votequorum_trackstart(handles[VOTEQUORUM], 0, CS_TRACK_CURRENT));
-	MUST(votequorum_dispatch(handles[VOTEQUORUM], CS_DISPATCH_ONE));
+	for (int i = 0; i < 2; i++)	/* The node list comes first. */
+		MUST(votequorum_dispatch(handles[VOTEQUORUM], CS_DISPATCH_ONE));
 }
 
 static void
