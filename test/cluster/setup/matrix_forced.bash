@@ -118,7 +118,7 @@ force_relay()
 {
 	cluster_provide three none && udp_drop 1 "ip saddr { 10.77.0.2, 10.78.0.2 }" &&
 		udp_drop 2 "ip saddr { 10.77.0.1, 10.78.0.1 }" && comes slowly is_relayed &&
-		override no-relay "passes the packets" stop n3 && comes is_inquorate 1
+		override no-relay "relays the packets" stop n3 && comes is_inquorate 1
 }
 is_relayed() { [ "$(in_machine 1 corosync-cfgtool -s | grep -c disconnected)" = 2 ]; }
 
