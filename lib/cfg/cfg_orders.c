@@ -68,20 +68,11 @@ track_set(corosync_cfg_handle_t handle, uint32_t on)
 	return session_track(&cfg_handles, handle, CFG_CALL_TRACK, &head, sizeof head);
 }
 
-static bool
-lacks_callback(corosync_cfg_handle_t handle)
-{
-	SESSION_USE(const struct cfg *cfg, &cfg_handles, handle);
-
-	return cfg != nullptr && cfg->callbacks.corosync_cfg_shutdown_callback == nullptr;
-}
-
 cs_error_t
 corosync_cfg_trackstart(corosync_cfg_handle_t cfg_handle, uint8_t track_flags)
 {
 	(void) track_flags;	/* none is defined */
-	/* Without a callback the program could not answer, and each shutdown would wait for it. */
-	return lacks_callback(cfg_handle) ? CS_OK : track_set(cfg_handle, 1);
+	return track_set(cfg_handle, 1);
 }
 
 cs_error_t
