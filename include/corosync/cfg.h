@@ -61,10 +61,10 @@ cs_error_t corosync_cfg_dispatch(corosync_cfg_handle_t cfg_handle,
     cs_dispatch_flags_t dispatch_flags);
 cs_error_t corosync_cfg_finalize(corosync_cfg_handle_t cfg_handle);
 
-/* The links of this node: their addresses, and a line of status for each.  Both arrays and every
- * string in them are allocated; the caller frees them.  CS_ERR_NO_MEMORY.
- * A status has one character per known node in ascending order of their ids: `n` for this node,
- * `d` for a node that lacks the link, otherwise the sum of 1 (enabled) and 2 (connected). */
+/* The links of this node as "NUMBER ADDRESS", and a status for each.  The caller frees both arrays
+ * and every string in them.  CS_ERR_NO_MEMORY.  With the transports udp and udpu the status is
+ * "OK".  Otherwise it has one character per known node in ascending order of their ids: `n` for
+ * this node, `d` for one that lacks the link, or the sum of 1 (enabled) and 2 (connected). */
 cs_error_t corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface_names,
     char ***status, unsigned int *interface_count);
 
@@ -196,8 +196,8 @@ cs_error_t corosync_cfg_trackstop(corosync_cfg_handle_t cfg_handle);
  * CS_ERR_INVALID_PARAM: unknown flag; CS_ERR_ACCESS. */
 cs_error_t corosync_cfg_try_shutdown(corosync_cfg_handle_t cfg_handle,
     corosync_cfg_shutdown_flags_t flags);
-/* Answer the shutdown callback.  CS_ERR_ACCESS: this handle was not asked, or has answered, or no
- * shutdown waits for the answer any more; CS_ERR_INVALID_PARAM: neither yes nor no. */
+/* Answer the shutdown callback.  An answer that no shutdown waits for has no effect.
+ * CS_ERR_INVALID_PARAM: neither yes nor no. */
 cs_error_t corosync_cfg_replyto_shutdown(corosync_cfg_handle_t cfg_handle,
     corosync_cfg_shutdown_reply_flags_t flags);
 

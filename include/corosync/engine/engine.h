@@ -422,8 +422,8 @@ cs_host_ops(const struct cs_host *host)
 	return ((const struct cs_host_head *) (const void *) host)->ops;
 }
 
-/* Clients are served at any time: also while the engines synchronise, and root also before the
- * first ring has formed.  For engines that can answer then.  Without sync_process(), what they
+/* Clients are served at any time: also while the engines synchronise, and root also while the
+ * first ring is overdue.  For engines that can answer then.  Without sync_process(), what they
  * multicast during a synchronisation is sent when it is over. */
 #define CS_ENGINE_ALWAYS	1u
 /* Events of this engine's clients come from this node alone, so a slower ring would not reduce

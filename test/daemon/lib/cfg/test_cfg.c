@@ -46,7 +46,7 @@ START_TEST(local_and_status)
 	ck_assert_uint_eq(id, CFG_DAEMON_LOCAL);
 	ck_assert_int_eq(corosync_cfg_ring_status_get(handle, &names, &states, &count), CS_OK);
 	ck_assert_uint_eq(count, 1);
-	ck_assert_str_eq(names[0], "10.0.0.7");
+	ck_assert_str_eq(names[0], "0 10.0.0.7");
 	ck_assert_uint_eq(strlen(states[0]), CFG_DAEMON_NODES);
 	ck_assert_int_eq(strncmp(states[0], "333333n31333", 12), 0);
 	free(names[0]);
@@ -176,7 +176,7 @@ START_TEST(links_in_the_calls_of_other_generations)
 	ck_assert_int_eq(count, 2);
 	ck_assert_int_eq(corosync_cfg_ring_status_get(handle, &names, &states, &rings), CS_OK);
 	ck_assert_uint_eq(rings, 7);
-	ck_assert_str_eq(names[1], "10.2.0.7");
+	ck_assert_str_eq(names[1], "2 10.2.0.7");
 	ck_assert_int_eq(strncmp(states[1], "113d33n31313", 12), 0);
 	for (unsigned int i = 0; i < rings; i++) {
 		free(names[i]);
@@ -316,7 +316,7 @@ tool(const char *arguments, char *out, size_t size)
 START_TEST(cfgtool_text)
 {
 	static char out[65536];
-	static const char head[] = "Local node ID 7, transport udpu\nLINK ID 0 udp\n"
+	static const char head[] = "Local node ID 7, transport knet\nLINK ID 0 udp\n"
 	    "\taddr\t= 10.0.0.7\n";
 
 	ck_assert_int_eq(tool("-s", out, sizeof out), 0);
@@ -378,7 +378,7 @@ START_TEST(cfgtool_links)
 	    "has link 0, address 10.0.0.7; link 2, address 10.2.0.7"));
 	ck_assert_int_eq(tool("-n", out, sizeof out), 0);
 	ck_assert_ptr_nonnull(strstr(out, "nodeid: 1 reachable\n"
-	    "   LINK: 0 udp (10.0.0.7->10.0.0.1) enabled connected mtu: 1400\n      in use\n"
+	    "   LINK: 0 udp (10.0.0.7->10.0.0.1) enabled connected mtu: 1400\n"
 	    "   LINK: 2 udp (10.2.0.7->10.2.0.1) enabled mtu: 1398\n      one direction only: "));
 	ck_assert_int_eq(tool("-a 4", out, sizeof out), 0);
 	ck_assert_str_eq(out, "fd00::4 10.3.0.4 10.4.0.4 10.5.0.4 10.6.0.4 10.7.0.4\n");
@@ -388,8 +388,8 @@ END_TEST
 START_TEST(cfgtool_errors)
 {
 	static const char *const wrong[] = {
-		"", "-q", "-b", "-a", "-a x", "-a 1,2", "-a 0", "-a 4294967296", "-a 4711", "-s -L",
-		"-n extra", "-i 0", "-a 1 --json", "-s -b --json", "-s -i 3", "--ignore",
+		"-q", "-a", "-a x", "-a 1,2", "-a 0", "-a 4294967296", "-a 4711", "-s -L",
+		"-k 2 3", "-H 2", "-a 1 --json", "-s -b --json", "-s -i 3", "--ignore",
 		"--ignore 1,", "--ignore 7", "--ignore 4711", "--ignore -1",
 	};
 	char out[4096];

@@ -131,7 +131,7 @@ START_TEST(one_refuses_then_all_agree)
 	ask(REQUEST);
 	wait_for_request(first, REQUEST);
 	ck_assert_int_eq(corosync_cfg_replyto_shutdown(first, YES), CS_OK);
-	ck_assert_int_eq(corosync_cfg_replyto_shutdown(first, YES), CS_ERR_ACCESS);
+	ck_assert_int_eq(corosync_cfg_replyto_shutdown(first, YES), CS_OK);
 	wait_for_request(second, REQUEST);
 	ck_assert_int_eq(corosync_cfg_replyto_shutdown(second, NO), CS_OK);
 	ck_assert_int_eq(result(), CS_ERR_BUSY);
@@ -155,7 +155,7 @@ START_TEST(missing_answer_refuses_a_request)
 	ck_assert_uint_ge((cs_timestamp_get() - begin) / CS_TIME_NS_IN_MSEC, SHORT_MS);
 	wait_for_request(tracker, REQUEST);
 	/* This answer is too late: no shutdown waits for it. */
-	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_ERR_ACCESS);
+	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_OK);
 	ck_assert_int_eq(corosync_cfg_try_shutdown(asker, REGARDLESS), CS_OK);
 	ck_assert(cfg_daemon_ended());
 }
@@ -241,7 +241,7 @@ START_TEST(requester_ends)
 	/* The end of one connection and a call on another one reach the daemon in any order. */
 	for (int i = 0; i < 10000 && daemon_mappings() >= mappings; i++)
 		(void) usleep(1000);
-	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_ERR_ACCESS);
+	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_OK);
 	ck_assert_int_eq(corosync_cfg_initialize(&other, nullptr), CS_OK);
 	ck_assert_int_eq(corosync_cfg_trackstop(tracker), CS_OK);
 	ck_assert_int_eq(corosync_cfg_try_shutdown(other, REQUEST), CS_OK);
@@ -253,7 +253,7 @@ START_TEST(bad_input)
 {
 	corosync_cfg_handle_t tracker = tracker_new();
 
-	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_ERR_ACCESS);
+	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_OK);
 	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker,
 	    (corosync_cfg_shutdown_reply_flags_t) 2), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(corosync_cfg_try_shutdown(asker, (corosync_cfg_shutdown_flags_t) 3),
