@@ -255,7 +255,7 @@ const struct config_key config_keys[] = {
 	    RESTART),
 	MS("system", "client_grace", ROOT(client_grace_ms), 2000, 10, RESTART),
 	COUNT("system", "client_limit", ROOT(client_limit), 32768, 1, 60000, RELOAD),
-	BOOL("system", "list_latency", ROOT(list_latency), 1, RELOAD),
+	BOOL("system", "list_latency", ROOT(list_latency), 0, RELOAD),
 	NO_EFFECT("system", "qb_ipc_type", "clients are connected by shared memory"),
 	NO_EFFECT("system", "move_to_root_cgroup", "the service manager places the daemon"),
 	NO_EFFECT("system", "allow_knet_handle_fallback", "there is no knet"),

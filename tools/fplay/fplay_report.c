@@ -248,7 +248,7 @@ statistics_add(const struct work *work)
 	static const char *const commands[][4] = {
 		{ "corosync-cfgtool", "-s" }, { "corosync-cfgtool", "-n" },
 		{ "corosync-quorumtool", "-s" }, { "corosync-cmapctl", "runtime." },
-		{ "corosync-cmapctl", "-m", "stats" },
+		{ "corosync-cmapctl", "-m", "stats", "stats." },
 	};
 
 	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)

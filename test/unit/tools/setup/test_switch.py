@@ -45,7 +45,7 @@ KEYS = "quorum.provider (str) = corosync_votequorum\n" + "".join(
 UNUSED_WATCHDOG = "note: resources.watchdog_device is not used: sbd"
 CONSTANTS = {
     "switch_draft": None, "switch_resume": None,
-    "survey": None, "switch_has": None, "switch_silence": 5500,
+    "survey": None, "switch_silence": 5500,
     "switch_collect": None, "maintenance_managed": []}
 
 

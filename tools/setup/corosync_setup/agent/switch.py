@@ -336,7 +336,7 @@ def requests(agent: Agent) -> Requests:
         "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
         "silence": lambda: json.loads(remarks.ask(
             functools.partial(store.daemon_run, OURS), str(agent.file)))["silence_ms"],
-        "starting": node.starting, "has": shutil.which, "clients": _clients,
+        "starting": node.starting, "clients": _clients,
         "view": lambda: _view(agent), "feeds": _feeds,
         "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
         "start": node.start, "replace": node.replace, "verify": node.verify,

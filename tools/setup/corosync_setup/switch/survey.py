@@ -247,8 +247,6 @@ class Survey:
                       self.options)
         if any(key.startswith("uidgid.") for key in self.own.all):
             say("Note: Users of uidgid may connect, but need 'rights: change' to change anything.")
-        if any(call_all(self.all, "switch_has", "check_mk_agent")):
-            say("Note: Checkmk needs 'corosync-setup set system.list_latency=no' afterwards.")
         for text in new_defaults.sbd_advice(found.values()):
             say(f"Note: {text}")
 
