@@ -336,7 +336,7 @@ test_unit_tools_quorumtool_test_quorumtool_witness_LDADD = \
 # --- tools/setup ---
 unit_scripts += test/unit/tools/setup/test_advice.py test/unit/tools/setup/test_checks.py \
 	test/unit/tools/setup/test_defaults.py test/unit/tools/setup/test_drbd.py \
-	test/unit/tools/setup/test_drbd_quorum.py \
+	test/unit/tools/setup/test_drbd_quorum.py test/unit/tools/setup/test_leftovers.py \
 	test/unit/tools/setup/test_edit.py test/unit/tools/setup/test_failover.py \
 	test/unit/tools/setup/test_files.py test/unit/tools/setup/test_judge.py \
 	test/unit/tools/setup/test_layout.py test/unit/tools/setup/test_members.py \

@@ -48,6 +48,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/fence_devices.py \
 	tools/setup/corosync_setup/agent/fencing.py \
 	tools/setup/corosync_setup/agent/files.py \
+	tools/setup/corosync_setup/agent/leftovers.py \
 	tools/setup/corosync_setup/agent/libraries.py \
 	tools/setup/corosync_setup/agent/loaded.py \
 	tools/setup/corosync_setup/agent/maintenance.py \
@@ -85,8 +86,12 @@ dist_setupcommands_DATA = \
 	tools/setup/corosync_setup/commands/dissolve.py \
 	tools/setup/corosync_setup/commands/members.py \
 	tools/setup/corosync_setup/commands/newcomer.py \
+	tools/setup/corosync_setup/commands/node_list.py \
 	tools/setup/corosync_setup/commands/reboot.py \
 	tools/setup/corosync_setup/commands/removal.py \
+	tools/setup/corosync_setup/commands/removal_record.py \
+	tools/setup/corosync_setup/commands/remove.py \
+	tools/setup/corosync_setup/commands/resumption.py \
 	tools/setup/corosync_setup/commands/restart.py \
 	tools/setup/corosync_setup/commands/rolling.py \
 	tools/setup/corosync_setup/commands/service.py \
@@ -124,6 +129,7 @@ dist_setupservices_DATA = \
 	tools/setup/corosync_setup/services/drbd.py \
 	tools/setup/corosync_setup/services/drbd_quorum.py \
 	tools/setup/corosync_setup/services/drbd_volumes.py \
+	tools/setup/corosync_setup/services/leftovers.py \
 	tools/setup/corosync_setup/services/node_state.py \
 	tools/setup/corosync_setup/services/pacemaker.py \
 	tools/setup/corosync_setup/services/pacemaker_key.py \

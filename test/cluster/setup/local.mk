@@ -12,6 +12,8 @@ cluster_tests += test/cluster/setup/matrix.test test/cluster/setup/readme.test \
 	test/cluster/setup/setup_rename.test test/cluster/setup/setup_replicas.test \
 	test/cluster/setup/setup_resources.test test/cluster/setup/setup_status.test \
 	test/cluster/setup/setup_timeouts.test \
+	test/cluster/setup/setup_dead.test test/cluster/setup/setup_leftovers.test \
+	test/cluster/setup/setup_rollback.test \
 	test/cluster/setup/setup_upgrade.test test/cluster/setup/setup_witness.test
 EXTRA_DIST += test/cluster/setup/advice.test test/cluster/setup/commands.bash \
 	test/cluster/setup/commands.test test/cluster/setup/matrix.bash \

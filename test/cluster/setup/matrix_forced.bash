@@ -77,12 +77,6 @@ force_join_quorum()
 		comes quorum_was_lost
 }
 
-force_remove_quorum()
-{
-	cluster_provide three stopped && override quorum 'quorum|majority' remove n3 &&
-		comes is_inquorate 1
-}
-
 force_device_quorum()
 {
 	cluster_provide device stopped && override quorum quorum device remove &&

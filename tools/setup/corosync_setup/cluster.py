@@ -73,12 +73,6 @@ class Cluster:
                     return nodes
         return []
 
-    def reach(self, node: Node) -> Host:
-        hosts, errors = reach_all(self.options, self.local, [node])
-        if errors:
-            raise errors[node.id]
-        return hosts[node.id]
-
     def connect(self, *left_out: Node | None) -> Cluster:
         return self.hosts_reach(*left_out).files_read()
 

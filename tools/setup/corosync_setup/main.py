@@ -25,7 +25,7 @@ COMMANDS = ["status.command", *(f"commands.{name}" for name in (
 # loads them in this order until it knows a request.
 REQUESTS = [f"agent.{name}" for name in (
     "survey witness units uidgid pacemaker workload drbd qdevice past node_state pacemaker_key "
-    "clients upgrade switch maintenance reboot").split()]
+    "leftovers clients upgrade switch maintenance reboot").split()]
 OBJECTS_PER_COLLECTION = 100000     # more than all imports create
 
 
@@ -80,6 +80,7 @@ def _output_open(number: int, usual: TextIO | None) -> TextIO:
 
 
 def _command(places: Places, version: str) -> int:
+    from .commands.resumption import removal_finish
     from .common.waiting import Overdue
     from .options import Options
     from .run import SIGNALS, Run, reason, say
@@ -92,6 +93,7 @@ def _command(places: Places, version: str) -> int:
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, interrupt)
     try:
+        removal_finish(options)
         result = options.command(options, run)
         run.keep()
         if isinstance(result, int):

@@ -117,7 +117,7 @@ class Additions(unittest.TestCase):
                 ("remote nodes far", {"cib": REMOTE, "has_key": False}),
                 ("no quorum provider", {"has_provider": False}),
                 ("renames old to n1", {"pacemaker_names": {1: "old"}}),
-                ("earlier CIB", {"is_foreign": True}),
+                ("old CIB", {"is_foreign": True}),
                 ("other nodes use sbd", {"watchdogs": (20, 20, 0)}),
                 ("would exit", {"watchdogs": (20, 20, 60), "wait_ms": 40000})):
             actions, advice = self.add(**facts)
@@ -126,7 +126,7 @@ class Additions(unittest.TestCase):
 
 
 STEPS = ["device", "file", "stop", "early", "disable", "retire", "retire", "verify", "key", "clear",
-         "forget", "idle", "witness"]
+         "forget", "record", "idle", "witness"]
 
 
 class Removals(unittest.TestCase):
@@ -148,10 +148,10 @@ class Removals(unittest.TestCase):
                     ("device", "qdevice.stop"), ("retire", "qdevice.retire"),
                     ("file", "past.file_set_aside"), ("early", "node_state.forget_early"),
                     ("clear", "past.leave"), ("forget", "pacemaker.forget"),
-                    ("witness", "witness.follow")):
+                    ("record", "removal_record.delete"), ("witness", "witness.follow")):
                 patches.enter_context(patch(f"{removal.__name__}.{function}", step(name)))
             try:
-                removal.Removal(plan, NODE, [], leave, MagicMock(verify=step("verify")),
+                removal.Removal(plan, [NODE], [], leave, MagicMock(verify=step("verify")),
                                 None).finish()
             except Failure as failure:
                 error = str(failure)
@@ -162,15 +162,15 @@ class Removals(unittest.TestCase):
 
     def test_one_failure_skips_only_what_needs_that_step(self):
         for name in set(STEPS) - {"early"}:
-            skipped = {"stop": "early", "key": "witness"}.get(name)
+            skipped = {"stop": ["early"], "key": ["record", "witness"]}.get(name, [])
             tried, error = self.remove(name)
-            self.assertEqual(tried, [each for each in STEPS if each != skipped])
+            self.assertEqual(tried, [each for each in STEPS if each not in skipped])
             self.assertRegex(error, f"^{name} has failed.\nn3 has left the cluster")
 
     def test_the_key_stays_while_the_leaver_may_run_with_it(self):
         for name in "device", "file":
             tried, error = self.remove(name, "stop")
-            self.assertEqual(set(STEPS) - set(tried), {"early", "key"})
+            self.assertEqual(set(STEPS) - set(tried), {"early", "key", "record"})
             self.assertIn("The key was not changed", error)
 
     def test_the_cib_stays_until_pacemaker_has_stopped_but_the_key_does_not(self):

@@ -4,8 +4,10 @@
 """A command fails after its reload, and each host in turn is lost at each request.
 
 The simulated daemons count only the votes of the file that they have loaded, as Corosync 3 does.
+At each moment, any of them could also be cut off, and reboot with the file that it has then.
 """
 import itertools
+import json
 import sys
 import unittest
 from contextlib import suppress
@@ -24,6 +26,7 @@ from corosync_setup.rules import Rules  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.steps.load import Load  # noqa: E402
 from corosync_setup.steps.plan import Plan  # noqa: E402
+from corosync_setup.steps.rollback import can_split  # noqa: E402
 
 OLD, NEW = "old", "new"
 REQUESTS_MAX = 60
@@ -33,7 +36,7 @@ def voters(*votes: int, **more: Any) -> Rules:
     return Rules(dict(enumerate(votes, 1)), **more)
 
 
-TWO_NODE = voters(1, 1, options=frozenset(["two_node"]))
+TWO_NODE = voters(1, 1, options=frozenset(["two_node", "wait_for_all"]))
 CHANGES = {"a device for two_node": (TWO_NODE, voters(1, 1, device=1)),
            "a device for a pair": (voters(1, 1), voters(1, 1, device=1)),
            "lms": (voters(1, 1, 1), voters(1, 1, 1, device=2)),
@@ -75,6 +78,11 @@ class Node:
                 node.device_runs &= node.has_device
         elif request == "device_service":
             self.device_runs = arguments[0] != "stop" and self.has_device
+        elif request == "parse":
+            # The agent parses a text with another secret key.
+            keys = ["totem.key", *["quorum.device.model"] * (self.loaded == OLD)]
+            return json.dumps({"starts": True, "silence_ms": 0, "excluded_ms": 0, "reports": [],
+                               "changes": dict.fromkeys(keys, "reload")})
         self.world.observe()
         return {"status": ([node.number for node in side], True),
                 "device_is": False}.get(request)
@@ -115,10 +123,12 @@ class World:
         self.nodes = {number: Node(number, self) for number in old.votes}
         self.victim = self.nodes[loss.node]
         self.others = [node for node in self.nodes.values() if node is not self.victim]
-        self.had_second_device_quorum = False
+        self.had_second_device_quorum = self.had_second_quorum_at_reboot = False
+        self.is_rolling_back = False
         run = Run(False)
         with suppress(Failure):
             self._command(run, local)
+        self.is_rolling_back = True
         run.take_back()
 
     def _files(self, text: str) -> dict[int, Any]:
@@ -160,7 +170,18 @@ class World:
         return (self.is_split and self.victim.loaded == NEW and self.others[0].loaded == OLD
                 and self.holds(OLD, self.others, False))
 
+    def _reboot_splits(self, side: list[Node]) -> bool:
+        """These nodes take the device for off, and two_node makes a single one wait."""
+        rest = [node for node in self.nodes.values() if node not in side and node.loaded == NEW]
+        has_device = any(node.device_runs for node in rest) and not self.rules[OLD].device
+        return (has_device and self.rules[OLD] is not TWO_NODE and self.holds(OLD, side, False)
+                and self.holds(NEW, rest, True))
+
     def observe(self) -> None:
+        restored = [node for node in self.nodes.values() if node.disk == OLD]
+        self.had_second_quorum_at_reboot |= self.is_rolling_back and any(
+            self._reboot_splits([*side]) for count in range(len(restored))
+            for side in itertools.combinations(restored, count + 1))
         self.had_second_device_quorum |= (self.is_divided and self.victim.device_runs
                                           and self.holds(NEW, [self.victim], True))
 
@@ -182,6 +203,7 @@ class Rollbacks(unittest.TestCase):
 
     def safety_check(self, world: World) -> None:
         self.assertFalse(world.had_second_device_quorum)
+        self.assertFalse(world.had_second_quorum_at_reboot)
         is_missed = world.is_divided and world.victim.disk == NEW
         self.assertFalse(is_missed and world.holds(NEW, [world.victim], True))
 
@@ -190,7 +212,9 @@ class Rollbacks(unittest.TestCase):
         for node in world.others:
             self.assertEqual(node.device_runs, node.has_device)
         is_harmless = world.is_split and not world.holds(NEW, [world.victim], True)
-        if is_harmless or not world.victim.is_lost:
+        # Two nodes could boot with the old file, while the third has quorum with the device.
+        is_final = world.rules[NEW].device == 2
+        if (is_harmless or not world.victim.is_lost) and not is_final:
             self.assertEqual((world.others[0].disk, world.others[0].loaded), (OLD, OLD))
 
     def member_check(self, world: World) -> None:
@@ -204,6 +228,21 @@ class Rollbacks(unittest.TestCase):
             for check in self.safety_check, self.others_check, self.member_check:
                 with self.subTest(name, check=check.__name__):
                     check(world)
+
+    def test_a_change_that_no_daemon_has_loaded_is_rolled_back(self) -> None:
+        with patch.object(Load, "_reload", side_effect=Failure("The reload was refused.")):
+            world = World(*CHANGES["lms"], 2, Loss(1, 0, False, False))
+        self.assertEqual({(node.disk, node.loaded) for node in world.nodes.values()}, {(OLD, OLD)})
+
+    def test_which_additions_are_final(self) -> None:
+        for old, new, expected in (
+                *((voters(*[1] * n), voters(*[1] * (n + 1)), False) for n in (1, 2, 3, 4, 200)),
+                (TWO_NODE, voters(1, 1, 1), False), (voters(1, 1, 1), voters(1, 1, 1, 1, 1), True),
+                (voters(1, 1, 1), voters(1, 1, 1, 1, tie_node=1), True),
+                (voters(1, 1, 1), voters(1, 1, 1, 3), True), (voters(1, 1, 1), voters(1, 1), False),
+                (voters(1, 1, device=1), voters(1, 1, 1, device=1), False),
+                (voters(1, 1, 1, device=2), voters(1, 1, 1, 1, device=3), True)):
+            self.assertEqual(can_split(old, new), expected, (old, new))
 
 
 unittest.main()

@@ -501,17 +501,6 @@ class SilentPrograms(unittest.TestCase):
                     self.assertRaisesRegex(Failure, expected, ask)
 
 
-class FailedServices(unittest.TestCase):
-    def test_only_a_pacemaker_that_has_run_can_leave_resources(self) -> None:
-        unstarted = ["Dependency failed for pacemaker.service - Pacemaker.", "pacemaker.service: "
-                     "Job pacemaker.service/start failed with result 'dependency'."]
-        for log, expected in (([], None), (unstarted, None), (["Started.", *unstarted], "corosync"),
-                              (unstarted * agent_pacemaker.LOG_LINES_MAX, "corosync")):
-            with patch.object(agent_pacemaker, "command", lambda program, *words: MagicMock(
-                    stdout="\n".join(log) if program == "journalctl" else "exit-code")):
-                self.assertEqual(agent_pacemaker._failed_service(), expected)
-
-
 class Stops(unittest.TestCase):
     def test_a_stop_lets_sbd_connect_to_a_new_pacemaker(self) -> None:
         for action, has_sbd, started_s, waited_s in (("stop", True, 99, 5), ("stop", True, 50, 0),

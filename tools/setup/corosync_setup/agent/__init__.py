@@ -14,6 +14,6 @@ same name.
     switch    the daemon and its services in a switch, with obstacles, debs and store
     upgrade   the installation of newer packages, with old_defaults and replica_users
 
-    clients, drbd, maintenance, node_state, pacemaker, pacemaker_key, past, qdevice, uidgid, units,
-    witness
+    clients, drbd, leftovers, maintenance, node_state, pacemaker, pacemaker_key, past, qdevice,
+    uidgid, units, witness
 """

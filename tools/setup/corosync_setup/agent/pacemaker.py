@@ -16,13 +16,11 @@ from .core import Agent, Requests
 
 STATUS_S = 30
 SBD_CONNECT_S = 6       # sbd tries to connect to a starting Pacemaker once per second.
-LOG_LINES_MAX = 1000
-NOT_STARTED = re.compile("^Dependency failed for |failed with result 'dependency'")
 
 
-def _controller() -> str:
-    """Returns the state of this node's controller, or nothing."""
-    name = command("crm_node", "--name").stdout.strip()
+def _controller(name: str | None = None) -> str:
+    """Returns the state of a node's controller, by default of this one, or nothing."""
+    name = name or command("crm_node", "--name").stdout.strip()
     done = command("crmadmin", "--quiet", f"--status={name}")
     return next((word for word in (done.stdout + done.stderr).split() if word[:2] == "S_"), "")
 
@@ -104,20 +102,16 @@ def _service(action: str) -> str:
     return must("systemctl", "--no-block", action, "pacemaker")
 
 
-def _has_run() -> bool:
-    """systemd also logs for the unit when it cannot start it, because corosync has failed."""
-    lines = command("journalctl", "--boot", "--quiet", "--unit=pacemaker", "--output=cat",
-                    f"--lines={LOG_LINES_MAX}").stdout.splitlines()
-    return len(lines) >= LOG_LINES_MAX or not all(map(NOT_STARTED.search, lines))
-
-
-def _failed_service() -> str | None:
-    """Names the service whose failure has kept Pacemaker from stopping its resources here."""
-    for unit in ("corosync", "pacemaker") if _has_run() else ():
-        result = command("systemctl", "show", "--value", "--property=Result", unit).stdout.strip()
-        if result not in ("", "success"):
-            return unit
-    return None
+def _is_settled() -> bool:
+    """Whether this node has joined an idle DC, which has then probed its resources."""
+    try:
+        tree, own = xml_read(status_xml()), must("crm_node", "--name").strip()
+        states = [_controller(each.get("name"))
+                  for each in tree.iterfind("summary/current_dc[@present='true']")]
+    except (Failure, subprocess.TimeoutExpired):
+        return False
+    now = Status(tree)
+    return states == ["S_IDLE"] and own in now.online and own not in now.maintained
 
 
 def _known(number: int) -> str | None:
@@ -137,7 +131,7 @@ def requests(agent: Agent) -> Requests:
         "pacemaker_is": _is, "pacemaker_unmanaged": _unmanaged, "pacemaker_known": _known,
         "pacemaker_forget": lambda number, name: must(*forgetting(_is("active"), number, name)),
         "pacemaker_status": status_xml, "pacemaker_blocked": _blocked,
-        "pacemaker_sbd_failure": _sbd_failure, "pacemaker_failed_service": _failed_service,
+        "pacemaker_sbd_failure": _sbd_failure, "pacemaker_is_settled": _is_settled,
         "pacemaker_cib": lambda: must("cibadmin", "--query"),
         "pacemaker_controller": _controller, "pacemaker_state": state,
         "pacemaker_service": _service,

@@ -2,9 +2,11 @@
 # Copyright (c) 2026 The cluster executive authors
 """The commands that change a cluster.  A module with commands_add() is listed in main.COMMANDS.
 
-    members    init, add, remove and key
+    members    init, add and key, with node_list for the edit that remove shares
     newcomer   the start of Pacemaker at the end of add
-    removal    the steps of remove that follow its reload
+    remove     that command up to its reload
+    removal    the steps that follow the reload
+    resumption the end of an interrupted remove before the next command, with removal_record
     dissolve   remove --dissolve
     configure  set and link, with consequences for their notes
     service    stop and start

@@ -11,6 +11,7 @@ from ..services import qdevice
 from ..settings import WITNESS, WITNESS_ID, Settings
 from ..steps.final_leave import FinalLeave
 from ..steps.plan import Plan
+from . import removal_record
 
 
 def last_file(cluster: Cluster, host: Host) -> Settings | None:
@@ -61,8 +62,8 @@ def _files(cluster: Cluster, run: Run) -> list[Settings]:
 def dissolve(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     own = cluster.own
-    if options.host and [own.node(options.host[0].rpartition("@")[2])] != own.nodes:
-        raise Failure("--dissolve deletes the whole cluster, so only the last node may be named.")
+    if any([own.node(name.rpartition("@")[2])] != own.nodes for name, _ in options.hosts):
+        raise Failure("--dissolve destroys the whole cluster, so only the last node may be named.")
     files = _files(cluster, run)
     hosts = [file.host for file in files]
     plan, leave = Plan(cluster, run), FinalLeave(dict(enumerate(hosts)), is_judged=False)
@@ -75,6 +76,7 @@ def dissolve(options: Options, run: Run) -> str:
         leave.disable(plan)
         if own.has_device:
             qdevice.retire(run, hosts)
+        removal_record.delete(run, hosts)
         past.leave(run, files)
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\nRun the same command again to finish dissolving the "

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The commands init, add, remove and key.
+"""The commands init, add and key, and the command line of remove.
 
 Each one works out the state that it wants, and does only the steps that are missing.  So a second
 run completes an interrupted one without a journal.
@@ -12,49 +12,25 @@ from contextlib import nullcontext
 from itertools import count
 
 from .. import Failure, ids, network, options as kinds, past, uidgid
-from ..cluster import (NO_QUORUM, Cluster, changes_show, equal_check, keys_read, node_names,
-                       pair_note)
+from ..cluster import Cluster, changes_show, equal_check, keys_read
 from ..common import probe
-from ..common.checks import Check, Refusal, offer
-from ..host import Host, Unreachable, call_all
+from ..common.checks import Check, Refusal
+from ..host import Host, call_all
 from ..options import HOST_HELP, Commands, Options
 from ..picture import rules_of
 from ..run import Run, names, reason, say
 from ..services import node_state, pacemaker, pacemaker_key, qdevice
-from ..settings import WITNESS, Node, Settings
+from ..settings import Node, Settings
 from ..status import failover
-from ..steps.final_leave import FinalLeave
 from ..steps.join import FirstJoin
 from ..steps.load import KEY_BYTES, KeyChange, Load
 from ..steps.plan import Plan
-from . import dissolve, witness
+from . import node_list, witness
 from .newcomer import Newcomer
-from .removal import Removal
+from .remove import remove
 
 GROW = "To add a machine to that cluster, run 'corosync-setup add HOST' on a member."
 CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup sync'."
-
-
-def _changed(cluster: Cluster, node: Node, present: bool, two_node: bool, run: Run
-             ) -> dict[int, Settings]:
-    files = {n: file.changed(node, present, two_node) for n, file in cluster.numbered().items()}
-    first = next(iter(files.values()))
-    equal_check(list(files.values()))
-    changes_show(run, first.host.text, first.text)
-    return files
-
-
-def _two_nodes_check(file: Settings, options: Options) -> None:
-    if options.two_node and len(file.nodes) != 2:
-        raise Failure(f"--two-node does not suit a cluster of {len(file.nodes)} nodes.")
-    if file.has_device:
-        if options.two_node:
-            raise Failure("--two-node does not suit a cluster with a quorum device.")
-        if len(file.nodes) % 2 and file.keys.get("quorum.device.net.algorithm") != "lms":
-            say("Note: With an odd number of nodes, the device's algorithm ffsplit bears no more "
-                "failures than the nodes alone. 'device remove' and 'device add' change it to lms.")
-    elif len(file.nodes) == 2 and WITNESS not in file.keys and not file.is_on("quorum.two_node"):
-        pair_note(file)
 
 
 def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:
@@ -104,7 +80,7 @@ def init(options: Options, run: Run) -> str:
             if host.text is not None and not Settings(host, host.text).is_example:
                 raise Failure(f"{error}\n{host.name} is in a cluster already. {GROW}") from None
         raise
-    _two_nodes_check(file, options)
+    node_list.two_nodes_check(file, options)
     fresh = [host for host in hosts if _is_fresh(host, file, GROW)]
     keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
     if len(keys) > 1:
@@ -119,6 +95,8 @@ def init(options: Options, run: Run) -> str:
     plan, join = Plan(cluster, run, dict(enumerate(hosts, 1))), FirstJoin(files, files, fresh)
     plan.check(join)
     changes_show(run, None, file.text)
+    if managers := [host.name for host in pacemaker.running(fresh)]:
+        run.advice.append("To start Pacemaker again, run: " + options.line("start", *managers))
     # In this order, a host that has the file also has the key, and no daemon with an older file.
     join.prepare(plan)
     past.set_aside(run, file, fresh)
@@ -129,7 +107,7 @@ def init(options: Options, run: Run) -> str:
     plan.confirm(join)
     join.act(plan)
     if not fresh:
-        run.advice.append(f"It was set up already. {GROW}")
+        run.advice.append(f"The cluster existed already. {GROW}")
     join.verify(plan)
     return f"The cluster runs with quorum on {names(hosts)}."
 
@@ -197,7 +175,8 @@ def _vote_give(plan: Plan, files: dict[int, Settings], vote: Load) -> None:
     """While a node is absent, the vote of a new one counts only after its promises."""
     plan.run.keep()
     new = [*files.values()][-1]
-    if len(new.nodes) > 2 and plan.run.step("wait until the new vote can count", [new.host]):
+    if len(new.nodes) > 2 and plan.run.step("wait until the vote of the new node can count",
+                                            [new.host]):
         time.sleep(promises_s(new, new.host.call("survey_times")))
     for file in files.values():
         if file.host.text != file.text:
@@ -225,12 +204,13 @@ def add(options: Options, run: Run) -> str:
     plan, others = Plan(cluster, run, {node.id: host}), list(cluster.files)
     if votes_later := _waits_for_vote(plan, node):
         node.keys["quorum_votes"] = "0"
-    load = Load(_changed(cluster, node, True, options.two_node and not votes_later, run),
+    load = Load(node_list.changed(cluster, [node], True, options.two_node and not votes_later, run),
                 allows_minority=is_listed, newcomers=[node.id],
                 loss=qdevice.loss_text(plan.present))
     file = load.file
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
-    has_foreign_cib = past.check(file, [host] * (not pacemaker.runs(host)), others, options)
+    starters = [host] * (not pacemaker.in_use([host]))
+    has_foreign_cib = past.check(file, starters, others, options)
     keys = set(keys_read(load.files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
         raise Refusal(Check.DIFFERENT_KEYS,
@@ -243,10 +223,11 @@ def add(options: Options, run: Run) -> str:
     join = FirstJoin(files, [node.id], fresh)
     votes = [Load({n: _voted(each, node, options.two_node) for n, each in files.items()},
                   mode=file.host.mode)] if votes_later else []
-    _two_nodes_check([load, *votes][-1].file, options)
+    node_list.two_nodes_check([load, *votes][-1].file, options)
     plan.check(load, join, *votes)
     if votes_later:
-        say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
+        say(f"Note: {host.name} gets its vote only after it has joined, so that the cluster "
+            "stays quorate.")
     join.prepare(plan)
     past.set_aside(run, file, fresh)
     for secret in keys:
@@ -285,90 +266,6 @@ def add(options: Options, run: Run) -> str:
     return f"{host.name} is node {node.id} of the cluster."
 
 
-def _leaver(cluster: Cluster, name: str) -> Node:
-    """After an interrupted run, only the file from before may still have the node."""
-    listed = [node.id for node in cluster.own.nodes]
-    node = cluster.own.node(name) or next(
-        (old for old in cluster.nodes_before() if name in old.names and old.id not in listed), None)
-    if not node:
-        raise Failure(f"The node list has no node {name!r}.")
-    if cluster.own.nodes == [node]:
-        raise Refusal(Check.LAST_NODE, "The last node cannot be removed. To end the cluster, run: "
-                      + cluster.options.line("remove", "--dissolve"))
-    return node
-
-
-def _leaver_reach(cluster: Cluster, node: Node, run: Run) -> list[Settings]:
-    """Returns its file, unless the host cannot be reached or has joined another cluster since."""
-    def is_member() -> bool:
-        return any(node.id in members for members, _ in call_all([*cluster.files], "status"))
-
-    try:
-        host = cluster.reach(node)
-    except Unreachable as error:
-        check = Check.UNCHECKED_MEMBER
-        if is_member() and not cluster.options.accepts(check):
-            raise Refusal(check, f"{error}\n{node.names[0]} is still a member. {offer(check)} "
-                          "removes it without a look at what runs there.") from None
-        say(f"Note: {error}")
-        run.advice.append(f"{node.names[0]} keeps the cluster's configuration, with any fence "
-                          f"devices. If it returns, run there: {past.BY_HAND}")
-        return []
-    file = dissolve.last_file(cluster, host)
-    if file and any(other.addresses == ours.addresses for ours in cluster.own.nodes
-                    for other in file.nodes if ours != node):
-        return [file]
-    if is_member():
-        return [file or cluster.read(host, cluster.own.text)]
-    say(f"Note: {host.name} has no corosync.conf of this cluster, so nothing is changed there.")
-    return []
-
-
-def remove(options: Options, run: Run) -> str:
-    if options.dissolve:
-        return dissolve.dissolve(options, run)
-    if not options.host:
-        raise Failure("Name the node that shall be removed.")
-    name = options.host[0].rpartition("@")[2]
-    cluster = Cluster(options, leavers=[name])
-    cluster.own.list_check()
-    node = _leaver(cluster, name)
-    cluster.connect(node)
-    last_files = _leaver_reach(cluster, node, run)
-    leavers = [file.host for file in last_files]
-    running, hosts = cluster.running(needs_quorum=False), list(cluster.files)
-    is_quorate = cluster.partition()[1]
-    if not is_quorate and not options.accepts(Check.INQUORATE_REMOVAL):
-        raise Refusal(Check.INQUORATE_REMOVAL, f"{NO_QUORUM} If the node is off for good, use "
-                      f"{offer(Check.INQUORATE_REMOVAL)}.")
-    files = _changed(cluster, node, False, options.two_node, run)
-    file = next(iter(files.values()))
-    _two_nodes_check(file, options)
-    keeps_device = cluster.own.has_device and not file.has_device and not leavers
-    if keeps_device and not options.accepts(Check.SECOND_QUORUM):
-        raise Refusal(Check.SECOND_QUORUM,
-                      f"The last node does without the device, so {node.names[0]} would get its "
-                      "vote and a second quorum if it returned with its old file. Use "
-                      f"{offer(Check.SECOND_QUORUM)} if that cannot happen.")
-    stopped = node_names([other for other in file.nodes if other.id not in running])
-    leave = FinalLeave({node.id: host for host in leavers}, unreached=[node.id] * (not leavers))
-    plan = Plan(cluster, run, leave.hosts)
-    load = Load(files, minority=Check.MINORITY, leavers=[node.id],
-                loss=qdevice.loss_text(plan.present) or stopped and f"Without {node.names[0]}, the "
-                f"running nodes would be no majority. Start {stopped} first.")
-    rotation = KeyChange(files)
-    plan.check(leave, load, *[rotation] * file.has_key_file)
-    leave.prepare(plan)
-    ids.store(run, hosts, [node, *file.nodes])
-    witness.prepare(cluster, file, run)
-    load.prepare(plan)
-    plan.confirm(leave, load)
-    load.act(plan)
-    run.keep()
-    Removal(plan, node, last_files, leave, load, rotation).finish()
-    return f"{node.names[0]} is no longer a node of the cluster."
-
-
 def key(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     if not cluster.own.has_key_file:
@@ -385,22 +282,22 @@ def key(options: Options, run: Run) -> str:
 
 
 def commands_add(commands: Commands) -> None:
-    first = commands.add("init", init, "make an encrypted cluster, and start it")
-    more = commands.add("add", add, "add a machine to the cluster of this one")
-    less = commands.add("remove", remove, "remove a node, and change the key",
-                        "without quorum, or if ssh does not reach that member")
+    first = commands.add("init", init, "create an encrypted cluster, and start it")
+    more = commands.add("add", add, "add a machine to this cluster")
+    less = commands.add("remove", remove, "remove nodes, and change the key",
+                        "also if the cluster has no quorum, or ssh does not reach a member")
     commands.add("key", key, "give all nodes a new key")
     first.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST", help=HOST_HELP)
     first.add_argument("--name", type=kinds.name, default="cluster", help="the name of the cluster")
     more.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help=HOST_HELP)
-    less.add_argument("host", nargs="?", type=kinds.host, metavar="HOST",
-                      help="its name or address")
+    less.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST",
+                      help="the name or address of a node; name all dead nodes together")
     less.add_argument("--dissolve", action="store_true",
-                      help="remove all nodes, which stops the resources and ends the cluster")
+                      help="remove all nodes, which stops the resources and destroys the cluster")
     for each in first, more:
         each.add_argument("--link", type=kinds.network, action="append", default=[], dest="links",
                           metavar="NETWORK",
                           help="the network of the next link, such as 10.1.0.0/24")
     for each in first, more, less:
         each.add_argument("--two-node", action="store_true",
-                          help="one of two nodes keeps quorum alone; this needs fencing")
+                          help="set two_node, so that one of two nodes is quorate; needs fencing")

@@ -62,7 +62,7 @@ class Newcomer:
         if not (facts and facts.installed):
             found.append(f"Install Pacemaker on {name}.")
         if self.has_foreign_cib:
-            found.append(f"{name} keeps its earlier CIB. To set it aside, run there: {CIB_REMEDY}")
+            found.append(f"{name} still has an old CIB. To move it away, run there: {CIB_REMEDY}")
         try:
             found += self._cib_obstacles(managers)
         except Unreachable:

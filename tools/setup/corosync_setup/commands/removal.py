@@ -2,12 +2,13 @@
 # Copyright (c) 2026 The cluster executive authors
 """The steps of remove that follow its reload.
 
-The node has left by then, so nothing is rolled back but an unfinished change of the key.  A step
+The nodes have left by then, so nothing is rolled back but an unfinished change of the key.  A step
 is omitted only if an earlier failure makes it unsafe.
 """
 from dataclasses import dataclass
 
 from .. import Failure, past
+from ..cluster import node_names
 from ..common.attempts import Attempts
 from ..run import reason, say
 from ..services import node_state, pacemaker, qdevice
@@ -15,31 +16,35 @@ from ..settings import Node, Settings
 from ..steps.final_leave import FinalLeave
 from ..steps.load import KeyChange, Load
 from ..steps.plan import Plan
-from . import witness
+from . import removal_record, witness
 
 
 @dataclass
 class Removal:
     plan: Plan
-    node: Node
-    last_files: list[Settings]      # that of the leaver, unless the command cannot change it
+    nodes: list[Node]
+    last_files: list[Settings]      # those of the leavers that the command can change
     leave: FinalLeave
     load: Load
     rotation: KeyChange
 
-    def _leaver_stop(self, attempts: Attempts) -> bool:
-        """Returns whether the leaver can no longer form a cluster with its old files.
+    @property
+    def _had_device(self) -> bool:
+        return any(file.has_device for file in (self.plan.cluster.own, *self.last_files))
 
-        The restart of its device, or of any other unit, would start the daemon again.  The slower
+    def _leavers_stop(self, attempts: Attempts) -> bool:
+        """Returns whether the leavers can no longer form a cluster with their old files.
+
+        The restart of a device, or of any other unit, would start the daemon again.  The slower
         steps follow the stop, because sbd resets a machine on which it outlives the daemon.
         """
         plan, run, leavers = self.plan, self.plan.run, [*self.leave.hosts.values()]
-        has_no_device = attempts.make(qdevice.stop, run,
-                                      leavers if plan.cluster.own.has_device else [])
+        has_no_device = attempts.make(qdevice.stop, run, leavers if self._had_device else [])
         has_no_file = attempts.make(past.file_set_aside, run, self.last_files)
         has_stopped = attempts.make(self.leave.act, plan)
-        if leavers and has_stopped:
-            node_state.forget_early(run, [*plan.cluster.files], self.node)
+        for node in self.nodes:
+            if has_stopped and node.id in self.leave.hosts:
+                node_state.forget_early(run, [*plan.cluster.files], node)
         attempts.make(self.leave.disable, plan)
         return has_stopped or (has_no_device and has_no_file)
 
@@ -48,11 +53,11 @@ class Removal:
 
         A leaver learns of its removal only from packets that its own key can decrypt.
         """
-        file, name = self.load.file, self.node.names[0]
+        file, name = self.load.file, node_names(self.nodes)
         if not file.has_key_file:
             if file.is_encrypted:
-                say(f"Note: {name} still knows totem.key. Change it in all files, and run: "
-                    + self.plan.options.line("sync"))
+                say(f"Note: totem.key is still known on {name}. Change it in corosync.conf on all "
+                    "nodes, and run: " + self.plan.options.line("sync"))
         elif not is_safe:
             attempts.errors.append(f"The key was not changed, because {name} may still use it.")
         elif attempts.make(self.plan.do, self.rotation):
@@ -64,15 +69,18 @@ class Removal:
     def _steps_attempt(self, attempts: Attempts) -> None:
         plan, run, file = self.plan, self.plan.run, self.load.file
         hosts, leavers = [*plan.cluster.files], [*self.leave.hosts.values()]
-        is_safe = self._leaver_stop(attempts)
-        if plan.cluster.own.has_device:
+        is_safe = self._leavers_stop(attempts)
+        if self._had_device:
             attempts.make(qdevice.retire, run, leavers)
             attempts.make(qdevice.retire, run, [] if file.has_device else hosts)
         attempts.make(self.load.verify, plan)
         has_one_key = self._key_change(attempts, is_safe)
         attempts.make(past.leave, run, self.last_files)
         # A busy controller can miss each request, which must not leave the machine its key and CIB.
-        attempts.make(pacemaker.forget, run, hosts, self.node)
+        for node in self.nodes:
+            attempts.make(pacemaker.forget, run, hosts, node)
+        if is_safe and has_one_key:
+            attempts.make(removal_record.delete, run, [*hosts, *leavers])
         attempts.make(lambda: plan.workload.recovery_await(run, plan.members(plan.state),
                                                            is_whole=False))
         # A new witness needs a reload, which would load the keys of the failed change.
@@ -90,5 +98,6 @@ class Removal:
         except Failure as error:
             is_local = self.plan.cluster.local in self.leave.hosts.values()
             place = f" on {self.load.file.host.name}" if is_local else ""
-            raise Failure(f"{error}\n{self.node.names[0]} has left the cluster. Run the same "
-                          f"command again{place} to complete the removal.") from None
+            raise Failure(f"{error}\n{node_names(self.nodes)} "
+                          f"{'has' if len(self.nodes) == 1 else 'have'} left the cluster. Run the "
+                          f"same command again{place} to complete the removal.") from None

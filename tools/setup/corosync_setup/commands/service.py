@@ -9,7 +9,7 @@ from ..cluster import Cluster
 from ..common.checks import Check, Refusal, offer
 from ..options import Commands, Options
 from ..run import Run, names, say
-from ..services import pacemaker
+from ..services import leftovers, pacemaker
 from ..steps.join import Join
 from ..steps.leave import Leave
 from ..steps.plan import Plan
@@ -32,6 +32,8 @@ def stop(options: Options, run: Run) -> str:
     staying = {n: host for n, host in plan.members(plan.present).items() if n not in chosen}
     ends_all = plan.present.has_quorum and chosen.keys() >= set(plan.present.members)
     steps = [Leave({number: host}, is_judged=not ends_all) for number, host in chosen.items()]
+    for number, host in () if ends_all else chosen.items():
+        leftovers.stop_check(host, number, plan.workload.resources, options)
     plan.check(*steps)
     if ends_all and not options.accepts(Check.WHOLE_CLUSTER):
         raise Refusal(Check.WHOLE_CLUSTER,

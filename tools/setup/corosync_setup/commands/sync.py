@@ -77,7 +77,7 @@ def _newest_source(cluster: Cluster) -> Settings:
     members, quorate = cluster.partition()
     trusted = [f for f in newest if not quorate or f.host in map(cluster.hosts.get, members)]
     if not trusted:
-        doubt = "The newest file is on no member."
+        doubt = "The newest corosync.conf is only on nodes outside the quorate partition."
     elif other := next((file for file in newest if file.difference(newest[0], True)), None):
         doubt = (f"{newest[0].host.name} and {other.host.name} have the same config_version, but "
                  f"differ in {other.difference(newest[0], True)}.")
@@ -127,10 +127,10 @@ def _advise(cluster: Cluster, files: dict[int, Settings], running: dict[int, Hos
             ) -> None:
     for number, host in cluster.hosts.items():
         if number not in running:
-            run.advice.append(f"{host.name} has no daemon. Run: "
+            run.advice.append(f"corosync is not running on {host.name}. Run: "
                               + cluster.options.line("start", host.name))
         elif needs := pending(files[number]):
-            run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
+            run.advice.append(f"{host.name} uses the old {', '.join(needs)} until you run: "
                               + cluster.options.line("restart", host.name))
 
 
@@ -187,5 +187,5 @@ def sync(options: Options, run: Run) -> str:
 
 
 def commands_add(commands: Commands) -> None:
-    commands.add("sync", sync, "bring the files to nodes that have missed a change").add_argument(
+    commands.add("sync", sync, "copy corosync.conf and the key to outdated nodes").add_argument(
         "--from", dest="source", metavar="NODE", help="copy the files of this node, not the newest")

@@ -29,7 +29,7 @@ class Check(Enum):
     MINORITY = OVERRIDABLE, {"device", "remove", "sync"}, (
         "remove, device remove or sync would reach only a minority of the nodes.")
     SECOND_QUORUM = OVERRIDABLE, {"device", "remove"}, (
-        "Absent nodes could form a second quorate partition with the removed quorum device.")
+        "Removed or absent nodes could have a second quorum with their old files.")
     ABSENT_NODES = OVERRIDABLE, ALL, (
         "Absent nodes could not rejoin with their old corosync.conf or key, but could get quorum.")
     IDLE_WITNESS = OVERRIDABLE, ALL, "The witness would not fit the nodes or their votes."
@@ -70,8 +70,8 @@ class Check(Enum):
     REMOTE_CONNECTION = OVERRIDABLE, {"restart", "upgrade"}, (
         "Pacemaker would lose an unmanaged connection to a remote node.")
     UNFENCED = OVERRIDABLE, {"remove"}, "Pacemaker has yet to fence the node."
-    FAILED_SERVICE = OVERRIDABLE, {"remove"}, (
-        "corosync or Pacemaker has failed on the node, so resources may still run there.")
+    FAILED_SERVICE = OVERRIDABLE, {"remove", "stop"}, (
+        "Pacemaker has failed or is down on the node, and resources may still run there.")
     STOPPING_PACEMAKER = OVERRIDABLE, {"remove"}, "Pacemaker is stopping on another node."
     STARTUP_FENCING = OVERRIDABLE, ALL, "Pacemaker would fence a stopped node."
     REPLICA_MAJORITY = OVERRIDABLE, LEAVE, "A replica group would lose its majority."
@@ -113,7 +113,8 @@ class Check(Enum):
     INQUORATE = FINAL, {"add", "device", "witness"}, "The cluster has no quorum."
     MINORITY_CHANGE = FINAL, {"add", "device", "key", "link", "set", "witness"}, (
         "Any other change would reach only a minority of the nodes.")
-    LOST_VOTES = FINAL, {"add", "device", "link", "set"}, "The new votes would cost quorum."
+    LOST_VOTES = FINAL, {"add", "device", "link", "remove", "set"}, (
+        "The running nodes would have no quorum with the new votes.")
     CONCURRENT_COMMAND = FINAL, ALL, "Another corosync-setup is running on a host."
     PROXMOX = FINAL, ALL - {"switch", "witness"}, "A host is a node of Proxmox."
     OLD_VERSION = FINAL, ALL, (
@@ -133,7 +134,8 @@ class Check(Enum):
     LAST_LINK = FINAL, {"link"}, "The last link would be removed."
     OTHER_CLUSTER = FINAL, {"add", "init", "remove"}, (
         "A host has the configuration of another cluster.")
-    RUNNING_PACEMAKER = FINAL, {"add", "init"}, "Pacemaker runs on a new host."
+    RUNNING_PACEMAKER = FINAL, {"add", "init"}, (
+        "Pacemaker runs on a new host, and has resources or other nodes.")
     NEW_PATHS = FINAL, {"add", "init"}, "A link of a new node does not work."
     UNMANAGED_RESOURCE = FINAL, LEAVE | {"start", "sync"}, (
         "Unmanaged resources would be left behind, or sbd would reset their node.")

@@ -2,6 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 """The files, keys and programs that both the command and its agent name."""
 IDS_FILE = "highest-nodeid"
+REMOVAL_FILE = "pending-removal"
 QDEVICE = "corosync-qdevice"
 AUTHORITY = "qnetd-cacert.crt"
 REPLICA_TOOL = "corosync-replicatool"

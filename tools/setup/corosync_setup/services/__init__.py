@@ -4,6 +4,7 @@
 
     workload    checks them before a node leaves, and after it returns
     pacemaker   queries and controls Pacemaker
+    leftovers   finds resources that have outlived it
     resources   judges the status of its resources
     node_state  keeps Pacemaker from fencing a node that is added or removed
     replicas    judges replica groups

@@ -143,10 +143,13 @@ class Volume:
             is_kept = any(self.disks[node].good_peer_count >= len(holders) for node in holders)
         return [] if is_kept else holders
 
-    def _node_of(self, peer: Peer) -> str | None:
-        """DRBD knows a peer by its own id.  drbdadm names the connection after the host."""
+    def _node_of(self, peer: Peer) -> str:
+        """DRBD knows a peer by its own id.  drbdadm names the connection after the host.
+
+        The result is empty for a node that was not asked.
+        """
         by_id = {disk.config.node_id: node for node, disk in self.disks.items()}
-        return by_id.get(peer.node_id, peer.name if peer.name in self.disks else None)
+        return by_id.get(peer.node_id, peer.name if peer.name in self.disks else "")
 
     def _shortfall(self, viewer: str, leaving: Mapping[str, bool]) -> str | None:
         """Counts the votes that one node sees.  `leaving` says which disks become Outdated."""

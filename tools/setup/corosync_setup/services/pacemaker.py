@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 from .. import Failure
 from ..common.checks import Check, Refusal
-from ..common.cib import forgetting, xml_read
+from ..common.cib import Cib, forgetting, xml_read
 from ..common.fencing import TRUE
 from ..common.waiting import NO_DELAY, Delay, until, wait
 from ..host import Host, Unreachable, call_all
@@ -40,6 +40,15 @@ def _states(hosts: list[Host]) -> dict[Host, str]:
 def running(hosts: list[Host]) -> list[Host]:
     """Returns the hosts on which Pacemaker runs now, or is about to start."""
     return [host for host, state in _states(hosts).items() if state in RUNNING]
+
+
+def in_use(hosts: list[Host]) -> list[Host]:
+    """Returns the hosts on which Pacemaker runs, other than alone and without resources.
+
+    Debian's package starts it so when it is installed.
+    """
+    return [host for host in running(hosts) if len(host.call("status")[0]) > 1
+            or ((stored := host.call("past_cib")) and Cib(*stored).resources)]
 
 
 def runs(host: Host) -> bool:

@@ -10,7 +10,7 @@ from ..common.checks import Check, Refusal, offer
 from ..host import Host, call_all
 from ..judge import Danger, Picture
 from ..run import names
-from ..services import pacemaker
+from ..services import leftovers, pacemaker
 from .leave import Leave
 from .plan import Plan
 
@@ -26,19 +26,17 @@ class FinalLeave(Leave):
                  unreached: Collection[int] = ()) -> None:
         super().__init__(hosts, is_judged)
         self.numbers.update(unreached)
+        self.unstopped: dict[int, Host] = {}    # only the stop shows what Pacemaker leaves there
 
     def pictures(self, before: Picture) -> list[Picture]:
         return super().pictures(before)[:1]
 
-    def _failures_check(self) -> None:
-        """The other nodes know of the outstanding fence only while their Pacemaker runs."""
-        for host in self.hosts.values():
-            if unit := host.call("pacemaker_failed_service"):
-                raise Refusal(Check.FAILED_SERVICE,
-                              f"{unit} has failed on {host.name}, so resources may still run "
-                              "there. After the removal, Pacemaker could start a second copy. "
-                              "Reboot that machine first. If nothing runs there, stop Pacemaker "
-                              f"there and use {offer(Check.FAILED_SERVICE)}.")
+    def _leftovers_check(self, plan: Plan, hosts: Mapping[int, Host], settled: Collection[Host] = ()
+                         ) -> None:
+        """The other nodes know of an outstanding fence only while their Pacemaker runs."""
+        if self.is_judged and not plan.options.accepts(Check.FAILED_SERVICE):
+            for number, host in hosts.items():
+                leftovers.removal_check(host, number, plan.workload.resources, host in settled)
 
     def _others_check(self, plan: Plan) -> None:
         """A Pacemaker that is stopping cannot be told of the removal, and may start again."""
@@ -50,8 +48,9 @@ class FinalLeave(Leave):
                           f"or restarted there. {offer(Check.STOPPING_PACEMAKER)} does not wait.")
 
     def check(self, plan: Plan, before: Picture) -> None:
-        if self.is_judged and not plan.options.accepts(Check.FAILED_SERVICE):
-            self._failures_check()
+        self.unstopped = {number: host for number, host in self.hosts.items()
+                          if not pacemaker.has_ended(host)}
+        self._leftovers_check(plan, self.hosts)
         if self.is_judged and not plan.options.accepts(Check.STOPPING_PACEMAKER):
             self._others_check(plan)
         super().check(plan, before)
@@ -60,11 +59,22 @@ class FinalLeave(Leave):
         return []
 
     def prepare(self, plan: Plan) -> None:
+        """A Pacemaker stops only the resources that it has probed, so it must have settled."""
         pacemaker.stops_await(plan.run, list(self.hosts.values()))
+        managers = pacemaker.running([*self.hosts.values()])
+        settled = [host for host in managers if host.call("pacemaker_is_settled")]
         super().prepare(plan)
+        if not plan.run.dry:
+            self._leftovers_check(plan, {number: host for number, host in self.hosts.items()
+                                         if number in self.unstopped or host in managers}, settled)
         # A reload that is interrupted may still end the daemon there.
         plan.run.way_back += [(host, "service", ("start",)) for host in self.hosts.values()
                               if host.active and self.is_judged and not plan.run.dry]
+        # The reload does not reach another partition, which could keep its quorum.
+        plan.run.do("stop corosync", [
+            host for number, host in self.hosts.items()
+            if host.active and self.is_judged and number not in plan.present.members],
+            ("service", "stop"))
 
     def act(self, plan: Plan) -> None:
         """A node that has left must not start again, so nothing is undone."""

@@ -369,7 +369,7 @@ class FirstJoin(Step):
         return [loaded.changed(self.hosts, is_member=True)]
 
     def check(self, plan: Plan, before: Picture) -> None:
-        if managers := pacemaker.running(self.fresh):
+        if managers := pacemaker.in_use(self.fresh):
             raise Refusal(Check.RUNNING_PACEMAKER,
                           f"Pacemaker runs on {names(managers)}, and would lose corosync. Start it "
                           "again after this command, but first run there: systemctl stop pacemaker")
@@ -388,6 +388,7 @@ class FirstJoin(Step):
 
     def prepare(self, plan: Plan) -> None:
         """The daemon of a fresh host runs alone, with the example file of its package."""
+        pacemaker.stop(plan.run, pacemaker.running(self.fresh))
         with units.stop_watched(self.watched):
             plan.run.do("stop corosync", [host for host in self.fresh if host.active],
                         ("service", "stop"), ("service", "start"))

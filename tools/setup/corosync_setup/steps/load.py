@@ -28,8 +28,8 @@ from .rollback import VoterChange
 
 NEW_KEY = "new"
 KEY_BYTES = 256
-GONE_FOR_GOOD = ("If one is gone for good, run 'corosync-setup remove --accept minority --accept "
-                 "inquorate-removal NODE'.")
+GONE_FOR_GOOD = ("If they are gone for good, remove them together: 'corosync-setup remove --accept "
+                 "inquorate-removal --accept second-quorum NODE...'.")
 
 
 def names_check(old: Settings, new: Settings) -> None:
@@ -40,8 +40,9 @@ def names_check(old: Settings, new: Settings) -> None:
     if any("name" not in before.keys and before.addresses.get(0) != after.addresses.get(0)
            and before.addresses.get(0) not in stays
            for before, after in pairs if not before.is_placeholder):
-        raise Failure("Pacemaker and other programs call a node without a name by link 0. Write "
-                      "these names into the node list first, and run 'corosync-setup sync'.")
+        raise Failure("Pacemaker and other programs use ring0_addr as the name of a node without "
+                      "the key 'name', so this change would rename it. Write these names into the "
+                      "node list first, and run 'corosync-setup sync'.")
 
 
 def members_check(plan: Plan, file: Settings, leavers: Collection[int] = ()) -> None:
@@ -89,7 +90,7 @@ class Load(Step):
         cluster = plan.cluster
         down = node_names(cluster.absent)
         if not old.has_list and old.expected > sum(old.votes.values()):
-            down += " and " * bool(down) + "the nodes that this daemon has not met"
+            down += " and " * bool(down) + "the nodes that have not joined since corosync started"
         if not down:
             return
         rest = old.votes.keys() - {node.id for node in cluster.absent}
@@ -98,11 +99,11 @@ class Load(Step):
             override = (f"If they stay off, {offer(self.minority)} accepts that. "
                         if self.minority.is_overridable else "")
             raise Refusal(self.minority,
-                          f"Without {down}, the nodes are no majority. Start the missing machines. "
-                          f"{override}{GONE_FOR_GOOD}")
+                          f"Without {down}, the remaining nodes have no majority of the votes. "
+                          f"Start the missing machines. {override}{GONE_FOR_GOOD}")
         say(f"Note: The change is made without {down}.")
-        plan.run.advice.append(f"{down} missed this change, and may stay outside without it. After "
-                               f"the return, run: {cluster.options.line('sync')}")
+        plan.run.advice.append(f"{down} missed this change, and may be unable to join without it. "
+                               f"After the return, run: {cluster.options.line('sync')}")
 
     def _keys_check(self, plan: Plan, members: Collection[int]) -> None:
         needs = {key: need for number in members
@@ -186,8 +187,8 @@ class Load(Step):
         self.merges |= self.moves
         if self.outside and not self.merges:
             plan.run.advice.append(
-                f"{names([plan.hosts[number] for number in self.outside])} runs outside the "
-                f"cluster, and has not reloaded. Run: {plan.cluster.options.line('sync')}")
+                f"corosync on {names([plan.hosts[number] for number in self.outside])} is in a "
+                f"separate partition, and has not reloaded. Run: {plan.options.line('sync')}")
 
     def inherit(self, plan: Plan) -> None:
         """Takes the place of a checked Load whose files were incomplete."""
@@ -232,10 +233,12 @@ class Load(Step):
         if not rules.has_voters_of(plan.before.rules):
             # The device of this machine keeps the vote until the first reload, which is its own.
             run.rollback_begin = VoterChange(
-                run, rules, {n: host for n, host in plan.hosts.items() if n in rules.votes},
+                run, plan.before.rules, rules,
+                {n: host for n, host in plan.hosts.items() if n in rules.votes},
                 {file.host: text_write(file.host, file.text, self.mode)
                  for file in self.files.values()},
-                gainers, [host for host in losers if host is not plan.cluster.local]).withdraw
+                hosts, gainers, [host for host in losers if host is not plan.cluster.local]
+            ).withdraw
 
     def _reload(self, run: Run, hosts: dict[int, Host]) -> None:
         """One node reloads its whole partition."""
@@ -268,7 +271,8 @@ class Load(Step):
     def verify(self, plan: Plan) -> None:
         """A node that new paths have cut off stays a member until the others have excluded it."""
         hosts = plan.members(plan.state)
-        if self.moves and plan.run.step("wait until a failed path would show", [*hosts.values()]):
+        if self.moves and plan.run.step("wait for the failure timeout, to test the new addresses,",
+                                        [*hosts.values()]):
             time.sleep(1 + 1.5 / 1000 * max(plan.before.rules.silence_ms, plan.before.patience_ms,
                                             plan.state.rules.silence_ms))
         plan.run.members_await(self.file.votes, hosts, plan.state.has_quorum)
@@ -277,8 +281,9 @@ class Load(Step):
 class KeyChange(Load):
     """The nodes get a new key.  Their files have been written already."""
 
-    def __init__(self, files: dict[int, Settings]) -> None:
-        super().__init__(files, NEW_KEY)
+    def __init__(self, files: dict[int, Settings], minority: Check = Check.MINORITY_CHANGE,
+                 leavers: Collection[int] = ()) -> None:
+        super().__init__(files, NEW_KEY, minority=minority, leavers=leavers)
 
     def prepare(self, plan: Plan) -> None:
         plan.run.key_write(plan.cluster.files, secrets.token_hex(KEY_BYTES))
