@@ -131,10 +131,12 @@ clients_check()		# I VERSION_OF_DAEMON VERSION_OF_CLIENTS
 
 # The released program tries all calls, and prints each unexpected result.  It expects that a device
 # is refused without a section in the file, which is no promise.  device_check() covers these calls.
+# The flags 0 and the callbacks after a change of the expected votes now follow Corosync 3.
 votequorum_calls_work()	# I
 {
 	run "$1" old test/cluster/quorumclient calls
-	[ $? -le 1 ] && ! grep -v '^votequorum_qdevice_' "$work/said"
+	[ $? -le 1 ] && ! grep -v -e '^votequorum_qdevice_' -e '^strcmp(order, "qe")' \
+	    -e '^votequorum_trackstart(handle, 1, 0): success' "$work/said"
 }
 
 case_engines()

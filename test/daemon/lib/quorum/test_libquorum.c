@@ -125,8 +125,10 @@ START_TEST(changes_are_reported_in_order)
 	step(0, nullptr, 0, false);	/* the same ring */
 	step(0, nullptr, 0, false);	/* nothing is new */
 	expect(handle, "quorum 0 ring 1.12 members 1 2 5\n");
-	quorum_daemon_step(&votes);
-	expect(handle, "quorum 1 ring 1.12 members 1 2 5\n");
+	step(0, nullptr, 0, true);
+	quorum_daemon_step(&votes);	/* only the votes are new */
+	step(0, nullptr, 0, false);
+	expect(handle, "quorum 1 ring 1.12 members 1 2 5\nquorum 0 ring 1.12 members 1 2 5\n");
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 }
 END_TEST
@@ -277,7 +279,14 @@ START_TEST(dispatch)
 	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_ONE_NONBLOCKING), CS_ERR_TRY_AGAIN);
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 
-	/* Events without a callback do not count: the first one here is that of the nodes. */
+	/* An event counts although it has no callback. */
+	ck_assert_int_eq(quorum_initialize(&handle, nullptr, &type), CS_OK);
+	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CURRENT), CS_OK);
+	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_ONE), CS_OK);
+	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_ONE_NONBLOCKING), CS_ERR_TRY_AGAIN);
+	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
+
+	/* The model 0 has no event about the nodes, which would be the first one here. */
 	ck_assert_int_eq(quorum_initialize(&handle, &callbacks, &type), CS_OK);
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CURRENT), CS_OK);
 	seen_len = 0;
