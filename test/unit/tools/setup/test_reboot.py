@@ -236,7 +236,8 @@ class Simulated(Cluster):
         return Picture(rules, "", {
             n: Machine(host.name, rules, is_member=host.active, manages=host.manages,
                        is_standby=host.active and not host.manages,
-                       device_votes=self.own.has_device, is_able=self.own.has_witness)
+                       device_votes=self.own.has_device and host.active,
+                       is_able=self.own.has_witness and host.active)
             for n, host in world.hosts.items()}, has_resources=True)
 
     picture_again = picture
@@ -260,7 +261,8 @@ class Command(Case):
                      patch.object(command, "Cluster", lambda given: Simulated(given, self.world)),
                      patch.object(command, "probe", SimpleNamespace(
                          resolve=lambda name: [name], is_own="192.0.2.1".__eq__)),
-                     patch("corosync_setup.witness_state.trial", lambda *arguments: []),
+                     patch("corosync_setup.witness_state.trial", lambda file, half: [
+                         "It is stopped." for host in half.values() if not host.active]),
                      patch("corosync_setup.fallback.has_open_votes", lambda found: False),
                      patch.object(Join, "check", lambda *arguments: None),
                      patch.object(Options, "start",
@@ -313,10 +315,12 @@ class Command(Case):
                     self.end_check(order)
 
     def test_an_absent_node_is_first(self) -> None:
-        self.world.hosts[2].running, self.world.hosts[2].at_boot = set(), ALL
-        self.world.promoted = 1
-        self.reboot()
-        self.end_check([2, 3, 1])
+        for count, keys in (3, {}), (2, {"quorum.device.net.host": "n9"}), (2, {WITNESS: "n9:/w"}):
+            self.world = World(count, keys)
+            self.world.hosts[2].running, self.world.hosts[2].at_boot = set(), ALL
+            self.world.promoted = 1
+            self.assertNotRegex(self.reboot(), "^failed")
+            self.end_check([*range(2, count + 1), 1])
 
     def test_an_absent_node_that_is_not_enabled_stays_stopped(self) -> None:
         self.world.hosts[3].running = self.world.hosts[3].at_boot = set()

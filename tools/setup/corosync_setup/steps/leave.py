@@ -79,6 +79,9 @@ class Leave(Step):
             return []
         staying = plan.members(after)
         file = plan.in_use.get(min(staying, default=0), plan.cluster.own)
+        if after.answer.quorum == WITNESS:
+            # A node that an earlier step brings back can test the witness only afterwards.
+            staying = {n: host for n, host in staying.items() if n in plan.state.members}
         leaving = ", ".join(host.name for host in self.hosts.values())
         missing = ", ".join(each.name for each in plan.state.machines.values()
                             if not each.is_member)

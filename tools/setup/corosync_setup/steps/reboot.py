@@ -87,11 +87,18 @@ class Reboot(Restart):
         unserved = away.changed(away.machines, **dict.fromkeys(self.servers, False))
         if not self.returns:
             return [unserved, away]
-        # Pacemaker reports a member without a controller as in standby.  The next step is judged
-        # again, so a real standby is still noticed.
-        machine = before.machines[self.number]
-        return [unserved, self._joined(away).changed(
-            self.managers, manages=True, is_standby=machine.is_standby and machine.manages)]
+        return [unserved, self._returned(before)]
+
+    def _returned(self, before: Picture) -> Picture:
+        """This may be too hopeful, but the next step is judged again before it begins."""
+        machine, joined = before.machines[self.number], self._joined(self._away(before))
+        if not machine.is_member:
+            members = [before.machines[number] for number in before.members]
+            joined = joined.changed(self.hosts, is_able=any(each.is_able for each in members),
+                                    device_votes=any(each.device_votes for each in members))
+        # Pacemaker reports a member without a controller as in standby.
+        return joined.changed(self.managers, manages=True,
+                              is_standby=machine.is_standby and machine.manages)
 
     def _servers_find(self, plan: Plan) -> Iterator[tuple[str, str]]:
         keys = self.file.keys
