@@ -114,8 +114,14 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 
 %post
 %{?systemd_post:%{systemd_post corosync.service}}
+# The scriptlets of the replaced package run after this one.  SUSE's delete this file.
+options=/etc/sysconfig/corosync
+[ ! -f $options ] || cp -p $options $options.rpm-before || :
 
 %posttrans
+options=/etc/sysconfig/corosync
+[ ! -f $options.rpm-before ] || [ -e $options ] || mv $options.rpm-before $options || :
+rm -f $options.rpm-before
 # No scriptlet restarts the daemon.  The check warns if the administrator's restart would fail.
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 %{_datadir}/corosync/restart-check && %{_datadir}/corosync/stale-programs || :

@@ -12,6 +12,7 @@ another temporary directory.  test/package has the tests with real packages.
 Environment:  FILE_COUNT  how many files are drawn for the comparison with release 0.6.0
               RELEASED    the directory of the releases that the upgrade tests have built
 """
+import itertools
 import json
 import mmap
 import os
@@ -278,6 +279,34 @@ class Scripts(Machine):
         self.assertEqual(self.calls("prerm", ("remove",)),
                          ["deb-systemd-invoke stop corosync.service"])
 
+    def test_rpm_keeps_the_options_that_the_old_package_deletes(self):
+        spec = (TOP / "packaging/corosync.spec").read_text()
+        self.script("post", "#!/bin/sh\n" + re.search(r"%post\n.*?\n(.*?)\n\n", spec, re.S)[1])
+        for text, is_deleted in itertools.product((None, "COROSYNC_OPTIONS=-p\n"), (True, False)):
+            file = self.write("etc/sysconfig/corosync", text or "")
+            if text is None:
+                file.unlink()
+            self.calls("post", ["2"])
+            if is_deleted:
+                file.unlink(missing_ok=True)
+            self.calls("posttrans", ["2"])
+            self.assertEqual([each.read_text() for each in file.parent.iterdir()],
+                             [text] if text else [])
+
+    def test_a_purge_stays_in_its_image_and_survives_a_mount_point(self):
+        script = (TOP / "debian/corosync.postrm").read_text()
+        postrm = self.write("postrm", re.sub("/var/|/etc/", rf"{self.root}\g<0>", script), 0o755)
+        image = self.root / "image"
+        names = ("var/lib/corosync/ringid_1", "var/log/corosync/a", "var/log/cluster/corosync.log",
+                 "etc/corosync/corosync.conf.dpkg-before")
+        # For a mount point, rm deletes the content and then fails.
+        self.program("bin/rm", f'{shutil.which("rm")} "$@"; [ "$1" != -rf ]')
+        host = [self.write(name, "") for name in names]
+        inside = [self.write(f"{image}{self.root}/{name}", "") for name in names]
+        subprocess.run([postrm, "purge"], check=True, env={
+            "DPKG_ROOT": image, "PATH": f"{self.root}/bin:{os.environ['PATH']}"})
+        self.assertEqual([file for file in host + inside if file.exists()], host)
+
     def test_rpm_only_warns(self):
         self.assertEqual(self.calls("posttrans"), [STALE])
         self.conf.write_text(BROKEN)
@@ -490,9 +519,10 @@ class OverTheRelease(Refusals):
 
 
 class OverTheDistribution(Refusals):
-    def steps_with(self, text: str, version: str = "3.1.9", features: str = "watchdog") -> set[str]:
+    def steps_with(self, text: str, version: str = "3.1.9", features: str = "watchdog",
+                   more: str = "") -> set[str]:
         self.program("usr/sbin/corosync", f"""echo "Corosync Cluster Engine, version '{version}'"
-            echo "Built-in features: dbus {features}\"""")
+            echo "Built-in features: dbus {features}"; echo {more}""")
         self.conf.write_text(text)
         return self.steps()
 
@@ -502,7 +532,11 @@ class OverTheDistribution(Refusals):
         self.assertEqual(self.steps(**CONFIRMED), set())
         self.assertEqual(self.steps_with(SILENT.replace("version: 2", "# secauth: on")),
                          {"encryption"})
-        self.assertEqual(self.steps_with(SILENT, "3.2.0"), set())
+        for ciphers, steps in ("aes256", set()), ("none aes256", {"encryption"}):
+            more = f"Available crypto ciphers: {ciphers}"
+            self.assertEqual(self.steps_with(SILENT, "3.2.0", more=more), steps)
+            self.assertEqual(self.steps_with(SILENT.replace("provider", "#"), "3.2.0", more=more),
+                             {*steps, "provider"})
         for text in GOOD, CLEAR, SILENT.replace("version: 2", "secauth:on"):
             self.assertEqual(self.steps_with(text), set())
 
