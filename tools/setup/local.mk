@@ -55,6 +55,7 @@ dist_setupagent_DATA = \
 	tools/setup/corosync_setup/agent/node_state.py \
 	tools/setup/corosync_setup/agent/obstacles.py \
 	tools/setup/corosync_setup/agent/old_defaults.py \
+	tools/setup/corosync_setup/agent/orphans.py \
 	tools/setup/corosync_setup/agent/pacemaker.py \
 	tools/setup/corosync_setup/agent/pacemaker_key.py \
 	tools/setup/corosync_setup/agent/past.py \

@@ -26,7 +26,7 @@ from xml.etree.ElementTree import fromstring
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "tools/setup"))
 from corosync_setup import Failure, carrier, cluster  # noqa: E402
-from corosync_setup.agent import debs, libraries, obstacles, store  # noqa: E402
+from corosync_setup.agent import debs, libraries, obstacles, orphans, store  # noqa: E402
 from corosync_setup.agent import switch as agent  # noqa: E402
 from corosync_setup.common.checks import Check  # noqa: E402
 from corosync_setup.common.programs import must  # noqa: E402
@@ -35,7 +35,8 @@ from corosync_setup.common.sides import HOME, OTHER, OURS, THEIRS  # noqa: E402
 from corosync_setup.host import Unreachable  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
-from corosync_setup.switch import command as switch, survey as switch_checks  # noqa: E402
+from corosync_setup.switch import command as switch, packages  # noqa: E402
+from corosync_setup.switch import survey as switch_checks  # noqa: E402
 from corosync_setup.switch.obstacles import of_pacemaker  # noqa: E402
 
 VERSIONS = {OURS: "3.99+1-1", THEIRS: "3.1.7-1"}
@@ -46,7 +47,7 @@ UNUSED_WATCHDOG = "note: resources.watchdog_device is not used: sbd"
 CONSTANTS = {
     "switch_draft": None, "switch_resume": None,
     "survey": None, "switch_silence": 5500,
-    "switch_collect": None, "maintenance_managed": []}
+    "switch_collect": None, "switch_orphans": [], "maintenance_managed": []}
 
 
 class Killed(BaseException):
@@ -116,6 +117,9 @@ class Node:
 
     def unmanaged_do(self, units):
         return self.unmanaged()
+
+    def features_do(self, side):
+        return self.world.banner
 
     def versions_do(self, side):
         return {"corosync": VERSIONS[side]}
@@ -214,6 +218,7 @@ class Node:
 class World:
     def __init__(self, side, maintenance="false", broken=None):
         self.nodes = [Node(self, number, side) for number in (1, 2, 3)]
+        self.banner = "Corosync, version '3.1.7'"
         self.fencing, self.was_whole, self.managers = {}, True, self.nodes[:]
         self.maintenance, self.broken, self.plans, self.now = maintenance, broken, [], 1.0
 
@@ -228,10 +233,11 @@ class World:
         self.faults, self.count = dict(faults), itertools.count()
         self.was_whole = self.was_whole if self.nodes[0].journal else all(
             len(node.peers()) == 3 for node in self.nodes)
-        options = Options(back=side == THEIRS, version="1", user=None, accepted=accepted,
+        options = Options(packages=None, back=side == THEIRS, version="1", user=None, accepted=accepted,
                           connect=lambda name: self.nodes[0])
         with patch.multiple("time", sleep=self.sleep, monotonic=lambda: self.now), \
-                patch.multiple(switch_checks, reach_all=self.reach, _given=lambda options: {}), \
+                patch.object(switch_checks, "reach_all", self.reach), \
+                patch.object(packages, "directory_read", lambda directory: {}), \
                 redirect_stdout(io.StringIO()) as self.output, redirect_stderr(io.StringIO()):
             try:
                 return switch.switch(options, Run(dry))
@@ -415,10 +421,10 @@ class Steps(unittest.TestCase):
                 self.assertEqual(after, keys if line else [*present, after[0]][:1] * 3)
 
     def test_way_back_warns_that_encryption_ends(self):
-        for version, warns in ("3.1.7-1", True), ("3.2.0-1", False):
+        for ciphers, warns in (None, True), ("aes256 aes128", False), ("none aes256", True):
             world = World(OURS)
-            with patch.dict(VERSIONS, {THEIRS: version}):
-                self.assertIn("All nodes run", world.switch(THEIRS))
+            world.banner += f"\nAvailable crypto ciphers: {ciphers}\n" if ciphers else ""
+            self.assertIn("All nodes run", world.switch(THEIRS))
             self.assertEqual("does not encrypt" in world.output.getvalue(), warns)
 
     def test_provider_that_the_daemons_read_differently(self):
@@ -542,15 +548,65 @@ class Files(unittest.TestCase):
             reasons = list(of_pacemaker(fromstring(cib % granted), set()))
             self.assertEqual(len(reasons), count)
 
-    def test_package_travels_in_small_requests(self):
-        node, data = store.Store(self.root), os.urandom(300001)
-        (self.root / "a.deb").write_bytes(data)
-        work = {"switch_draft": node.draft, "switch_receive": node.receive, "switch_collect": list}
-        host = Mock(**{"send.side_effect": lambda request, *words: work[request](*words)})
-        host.name = "n1"
-        switch_checks.packages_collect(Options(packages=self.root), [host])
-        self.assertEqual((node.top / "given/a.deb").read_bytes(), data)
-        self.assertLess(max(len(call.args[-1]) for call in host.send.call_args_list), 150000)
+    def package_host(self, name, has, wanted):
+        """The host has some packages in its store, and succeeds if it finds all wanted ones."""
+        node, sizes = store.Store(self.root / name), []
+        for file, data in has.items():
+            self.write(node.home / file, data)
+
+        def collect(sources, goal, top):
+            found = {file.name: file for each in sources.directories for file in each.glob("*.deb")}
+            (top / THEIRS).mkdir()
+            for file in found.values():
+                shutil.copy(file, top / THEIRS)
+            if missing := sorted(wanted - found.keys()):
+                raise Failure(f"apt cannot fetch {missing[0]}.")
+
+        def call(request, *words):
+            sizes.append(len(repr(words)))
+            with patch.multiple(debs, collect=collect, must=lambda *words: "amd64",
+                                installed=lambda: {"corosync": ("3.1.7-1", "ii")}):
+                host.answer.return_value = getattr(node, request.removeprefix("switch_"))(*words)
+            return host.answer.return_value
+
+        host = Mock(send=call, call=call, node=node, sizes=sizes)
+        host.name = name
+        return host
+
+    def test_packages_travel_in_small_requests_from_any_node(self):
+        files = {"given.deb": "g" * 300001, "a.deb": "a" * 140000, "b.deb": "b"}
+        self.write("given.deb", files["given.deb"])
+        for at, holders in enumerate(itertools.product((0, 1, 2, None), repeat=2)):
+            hosts = [self.package_host(f"n{number}.{at}", {
+                file: files[file] for file, holder in zip(("a.deb", "b.deb"), holders)
+                if holder == number}, set(files)) for number in range(3)]
+            collection = packages.Collection(Options(packages=self.root))
+            with self.subTest(holders=holders), redirect_stdout(io.StringIO()):
+                collection.attempt(hosts[:1])
+                if None in holders:
+                    with self.assertRaisesRegex(Failure, r"^n0.*fetch.*\nn1.*\nn2.*$"):
+                        collection.complete(hosts)
+                    continue
+                collection.complete(hosts)
+                for host in hosts:
+                    self.assertEqual({file.name: file.read_text()
+                                      for file in (host.node.top / THEIRS).iterdir()}, files)
+                    self.assertLess(max(host.sizes), 180000)
+
+    def test_a_service_without_its_program_is_disabled(self):
+        top, metrics = self.root / "sbin/corosync-top", self.root / "corosync.prom"
+        starts = {"metrics.service": f"{top} --metrics={metrics} --interval 15",
+                  r"top@a\x2db.service": str(top), "other.service": f"/bin/other {top}"}
+        shown = "\n".join(f"ExecStart={{ path={line.split()[0]} ; argv[]={line} ; ignore_errors=no "
+                          f"; pid=0 }}\nId={unit}\n" for unit, line in starts.items())
+        self.write(metrics)
+        with patch.object(orphans, "command") as show, patch.object(orphans, "must") as act:
+            show.return_value.stdout = shown
+            self.assertEqual(orphans.disable(set()), [])
+            self.assertTrue(metrics.exists())
+            self.assertEqual(orphans.disable({top}), list(starts)[:2])
+        self.assertEqual([call.args[-1] for call in act.call_args_list], list(starts)[:2])
+        self.assertFalse(metrics.exists())
 
     def test_only_a_sample_of_dpkg_is_undone(self):
         file = self.root / "etc/corosync/corosync.conf"

@@ -15,6 +15,7 @@ from ..common.sides import OTHER, OURS, THEIRS, side_of
 from .files import file_write
 
 CACHE = Path("/var/cache/apt/archives")
+NEEDED = "needed"
 # With this, the packages leave the check of new defaults to the command.
 CHECKED = {"COROSYNC_NEW_DEFAULTS": "yes"}
 # The administrator may delete these, or tell dpkg to leave them out.
@@ -131,14 +132,21 @@ def _counterparts(sources: Sources, names: list[str], goal: str, to: Path) -> di
     return files
 
 
+def _extract(directory: Path) -> None:
+    for file in directory.glob("*.deb"):
+        must("dpkg-deb", "--extract", str(file), str(directory / "files"))
+
+
 def collect(sources: Sources, goal: str, top: Path) -> None:
-    """Fills a directory for each side, and "needed" with other packages that the goal needs."""
+    """Fills a directory for each side, and NEEDED with other packages that the goal needs."""
     present = installed()
     for name, (_, state) in present.items():
         if state != "ii":
             raise Failure(f"The package {name} is on hold or not fully installed: see 'dpkg -l'.")
     leaving = [name for name in present if side_of(present[name][0]) != goal]
     files = _counterparts(sources, list(leaving), goal, top / goal)
+    # Our daemon reads the node list, even if other nodes have to supply the remaining packages.
+    _extract(top / goal)
     # The distribution's corosync-notifyd works with both sides.
     leaving = [name for name in leaving if name in files or goal == THEIRS]
     for name in leaving:
@@ -152,7 +160,6 @@ def collect(sources: Sources, goal: str, top: Path) -> None:
         raise Failure(f"apt would have to remove {', '.join(sorted(lost))}. Do that first.")
     for name, version in re.findall(r"^Inst (\S+) (?:\[\S+\] )?\((\S+)", plan.stdout, re.M):
         if name not in files:
-            sources.fetch(name, version, top / "needed")
-    for file in list(top.glob("*/*.deb")):
-        if file.parent not in sources.directories:
-            must("dpkg-deb", "--extract", str(file), str(file.parent / "files"))
+            sources.fetch(name, version, top / NEEDED)
+    _extract(top / OTHER[goal])
+    _extract(top / NEEDED)

@@ -5,6 +5,7 @@
 A library works only with the daemon of its own implementation, and a process keeps it when the
 package is replaced.  The files of both have the same names, but only Corosync 3 links libqb.
 """
+import ctypes
 import os
 import re
 from contextlib import suppress
@@ -35,11 +36,12 @@ class Process(NamedTuple):
 
 
 def unit_of(pid: int) -> str | None:
+    """Returns the service of the system to which the process belongs, in whatever slice."""
+    name = ctypes.c_char_p()
     with suppress(OSError):
-        groups = Path(f"/proc/{pid}/cgroup").read_text(errors="replace")
-        if found := re.search(r"/system\.slice/(?:.*\.slice/)?([^/\n]+\.service)", groups):
-            return found[1]
-    return None
+        ctypes.CDLL("libsystemd.so.0").sd_pid_get_unit(pid, ctypes.byref(name))
+    unit = os.fsdecode(name.value or b"")
+    return unit if unit.endswith(".service") and not unit.startswith("user@") else None
 
 
 def _is_stale(top: Path, mappings: list[tuple[bytes, bytes, bytes]]) -> bool:

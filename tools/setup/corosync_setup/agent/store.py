@@ -21,13 +21,14 @@ from urllib.parse import quote
 
 from .. import Failure
 from ..common.programs import command, must
-from ..common.sides import HOME, OTHER, OURS, THEIRS, side_of
+from ..common.sides import HOME, OTHER, OURS, THEIRS, TITLES, side_of
 from . import debs
 from .files import file_write, text_read
 
 SOURCE = "etc/apt/sources.list.d/corosync-switch.list"
 KEY = "etc/corosync/authkey"
 KEPT = "etc/apt/apt.conf.d/50corosync-switch"
+COLLECTED = OURS, THEIRS, debs.NEEDED
 PROGRAMS = "bin", "lib", "sbin", "usr/bin", "usr/lib", "usr/libexec", "usr/sbin"
 
 
@@ -58,12 +59,32 @@ class Store:
         with open(self.top / "given" / Path(name).name, "ab") as file:
             file.write(base64.b64decode(data))
 
-    def collect(self) -> None:
-        """A node that is at the goal already needs the other side for a rollback."""
+    def collect(self) -> str | None:
+        """Returns the reason of a failure, after which it can be repeated with more packages.
+
+        A node that is at the goal already needs the other side for a rollback.
+        """
         goal = OTHER[side_of(debs.installed()["corosync"][0])]
         directories = [self.top / "given", self.home, self.home.with_suffix(".old")]
-        debs.collect(debs.Sources(directories), goal, self.top)
+        for name in COLLECTED:
+            shutil.rmtree(self.top / name, True)
+        try:
+            debs.collect(debs.Sources(directories), goal, self.top)
+        except Failure as error:
+            return str(error)
         shutil.rmtree(self.top / "given")
+        return None
+
+    def _collected(self) -> dict[str, Path]:
+        return {file.name: file for name in COLLECTED for file in (self.top / name).glob("*.deb")}
+
+    def offer(self) -> dict[str, int]:
+        """Returns the sizes of the collected packages, by the names of their files."""
+        return {name: file.stat().st_size for name, file in self._collected().items()}
+
+    def part(self, name: str, at: int, size: int) -> str:
+        with open(self._collected()[name], "rb") as file:
+            return base64.b64encode(os.pread(file.fileno(), size, at)).decode()
 
     def program_write(self, program: str) -> None:
         file_write(self.top / "corosync-setup", base64.b64decode(program), 0o755)
@@ -98,7 +119,7 @@ class Store:
 
         A host that lacks the key file gets it only after all checks, so these use another one.
         """
-        trees = [self.top / name / "files" for name in (side, "needed")]
+        trees = [self.top / name / "files" for name in (side, debs.NEEDED)]
         libraries = [str(path) for tree in trees for path in tree.glob("**/lib/*-linux-*")]
         needs_key = side == OURS and not os.path.lexists(self.root / KEY)
         with tempfile.NamedTemporaryFile(buffering=0) as key:
@@ -111,7 +132,7 @@ class Store:
         """Lets the daemon of a side read the configuration and the key."""
         done = self.daemon_run(side, "corosync", option)
         if done.returncode != 0:
-            raise Failure(f"The daemon of the {side} does not accept the configuration:\n"
+            raise Failure(f"The daemon of {TITLES[side]} refuses the configuration:\n"
                           + (done.stderr or done.stdout).strip())
         return done.stdout, done.stderr
 
@@ -153,6 +174,10 @@ class Store:
                 if "corosync" in target.parent.parts:
                     os.removedirs(target.parent)
 
+    def dropped(self, side: str) -> set[Path]:
+        """Returns the real places of the files that only the other side has."""
+        return self._sources(OTHER[side]).keys() - self._sources(side).keys()
+
     def divert(self, on: bool) -> None:
         listed = must("dpkg-divert", "--list", f"/{HOME}/*").split()
         for path in sorted({*self._paths(OURS), *self._paths(THEIRS)}):
@@ -173,7 +198,7 @@ class Store:
         with debs.configuration_kept(self.root):
             _dpkg("--install", "--force-confold", "--auto-deconfigure",
                   *(["--force-breaks"] if side == THEIRS else []),
-                  *map(str, [*self.top.glob("needed/*.deb"), *files]))
+                  *map(str, [*(self.top / debs.NEEDED).glob("*.deb"), *files]))
 
     def release(self, side: str) -> None:
         """Also removes the packages that the other side lacks, as the last step.

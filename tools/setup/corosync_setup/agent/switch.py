@@ -18,7 +18,7 @@ from ..common.programs import command, must
 from ..common.protocol import SILENCE_S
 from ..common.sides import OURS, PACEMAKER, THEIRS, side_of
 from ..common.waiting import until
-from . import debs, libraries, obstacles, remarks, versions
+from . import debs, libraries, obstacles, orphans, remarks, versions
 from .core import Agent, Requests
 from .obstacles import read, show
 from .store import Store
@@ -258,8 +258,9 @@ class Switcher:
 
     def keys(self) -> str:
         """A node that has reached the goal already has not collected any packages."""
-        if self.store.top == self.store.home and not self.store.journal.exists():
-            is_ours = side_of(debs.installed()["corosync"][0]) == OURS
+        is_ours = side_of(debs.installed()["corosync"][0]) == OURS
+        is_enough = is_ours or self.store.top == self.store.home
+        if is_enough and not self.store.journal.exists():
             return must("corosync", "--print") if is_ours else must("corosync-cmapctl")
         return self.store.daemon_ask(OURS, "--print")[0]
 
@@ -310,6 +311,11 @@ class Switcher:
         self.units_place(side)
         self.start([])
 
+    def orphans_disable(self, side: str) -> list[str]:
+        disabled = orphans.disable(self.store.dropped(side))
+        self.started -= set(disabled)
+        return disabled
+
     def verify(self, side: str, needs_daemon: bool) -> dict[str, Any]:
         return {"copies": _unit_copies(),
                 "faults": _faults(side, needs_daemon), "stale": libraries.stale(),
@@ -331,6 +337,8 @@ def requests(agent: Agent) -> Requests:
     table: Requests = {
         "begin": node.begin, "facts": node.facts, "state": node.state, "keys": node.keys,
         "prepare": node.prepare, "restart": node.restart, "release": node.release,
+        "offer": store.offer, "part": store.part, "orphans": node.orphans_disable,
+        "features": lambda side: store.daemon_run(side, "corosync", "-v").stdout,
         "draft": store.draft, "receive": store.receive, "collect": store.collect,
         "keep": store.keep, "journal": store.journal_write, "install": store.install,
         "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],

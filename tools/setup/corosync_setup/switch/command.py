@@ -21,8 +21,11 @@ from ..options import Commands, Options
 from ..run import SIGNALS, Run, reason, say
 from ..services import pacemaker
 from . import maintenance
-from .survey import Journal, Survey, packages_collect, result_check, single_check
+from .packages import Collection
+from .survey import Journal, Survey, result_check, single_check
 
+BEGIN_STEP = "record the present state for a rollback"
+END_STEP = "mark the switch as finished"
 PATIENCE_S = 60
 QUORUM_S_PER_NODE = 0.2
 
@@ -34,9 +37,13 @@ def _services_await(hosts: list[Host]) -> None:
 
 
 def _release(run: Run, hosts: list[Host], side: str) -> None:
-    if any(call_all(run.step("hand the files over to dpkg", hosts), "switch_release", side)):
+    hosts = run.step("return the installed files to dpkg's control", hosts)
+    if any(call_all(hosts, "switch_release", side)):
         run.advice.append("The next upgrade by apt would bring the other daemon back. Remove "
                           "its source or pin from /etc/apt on all nodes.")
+    for host, units in zip(hosts, call_all(hosts, "switch_orphans", side)):
+        run.advice += [f"{unit} was stopped and disabled on {host.name}, because {TITLES[side]} "
+                       "lacks its program." for unit in units]
 
 
 class Switch:
@@ -100,10 +107,10 @@ class Switch:
         until(PATIENCE_S, "The cluster has not formed", faults)
 
     def _groups_await(self) -> None:
-        hosts = self.run.step("check the groups and votes", self.all)
+        hosts = self.run.step("check the process groups and votes", self.all)
 
         def faults() -> list[str]:
-            found = {f"{self.hosts[node].name} is not in the group {group!r}."
+            found = {f"{self.hosts[node].name} is not in the process group {group!r}."
                      for seen in call_all(hosts, "switch_groups")
                      for group, node in self.journal.groups
                      if node in self.hosts and [group, node] not in seen}
@@ -114,7 +121,7 @@ class Switch:
             return sorted(found)
 
         _services_await(hosts)
-        until(PATIENCE_S, "The groups and votes have not returned", faults)
+        until(PATIENCE_S, "The process groups and votes have not returned", faults)
 
     def reach(self, side: str) -> None:
         """A rollback brings quorum back first, and leaves the slow work of dpkg to `finish`."""
@@ -161,7 +168,7 @@ class Switch:
                 if not self.rebooted and pacemaker.in_maintenance(pacemaker.cib(host)):
                     maintenance.harmless_await(host, may_move=not self.was_whole)
                 host.call("maintenance_set", journal.maintenance)
-        run.do("close the journal", self.all, ("switch_journal", None))
+        run.do(END_STEP, self.all, ("switch_journal", None))
 
     def roll_back(self) -> None:
         for number in SIGNALS:
@@ -178,7 +185,7 @@ class Switch:
     def attempt(self, side: str) -> bool:
         """Returns False after a complete rollback."""
         try:
-            self.run.do("open the journal", self.all, ("switch_journal", asdict(self.journal)))
+            self.run.do(BEGIN_STEP, self.all, ("switch_journal", asdict(self.journal)))
             self.reach(side)
         except (Failure, KeyboardInterrupt) as error:
             say(f"corosync-setup: {reason(error)}", error=True)
@@ -208,7 +215,7 @@ def _unfinished(options: Options, error: BaseException) -> list[str]:
 def _store(options: Options, run: Run, hosts: list[Host], resumes: bool) -> None:
     program = base64.b64encode(carrier.program(options.version)).decode()
     if resumes:
-        say("Note: An earlier switch was interrupted. This run goes on from there.")
+        say("Note: An earlier switch was interrupted. This run continues it.")
         run.do(f"update the command in /{HOME}", hosts, ("switch_resume", program))
     else:
         run.do(f"store the packages in /{HOME}", hosts, ("switch_keep", program))
@@ -222,19 +229,20 @@ def _single_switch(options: Options, run: Run, host: Host, side: str) -> str:
         result_check(run, [host], side, needs_daemon=False)
         return f"{host.name} has {TITLES[side]} already."
     if not journal:
-        packages_collect(options, [host])
+        Collection(options).complete([host])
     _store(options, run, [host], resumes=bool(journal))
     journal = journal or Journal(1, installed, 0, [], None, {}, {}, {})
     try:
-        run.do("open the journal", [host], ("switch_journal", asdict(journal)))
+        run.do(BEGIN_STEP, [host], ("switch_journal", asdict(journal)))
         run.do(f"install the packages of {TITLES[side]}", [host], ("switch_replace", side))
         _services_await(run.step("wait for the services that use corosync", [host]))
         _release(run, [host], side)
-        run.do("close the journal", [host], ("switch_journal", None))
+        run.do(END_STEP, [host], ("switch_journal", None))
     except (Failure, KeyboardInterrupt) as error:
         raise Failure("\n".join(_unfinished(options, error))) from None
     result_check(run, [host], side, needs_daemon=False)
-    run.advice += [f"The way back is: {_stored_line(options, THEIRS)}"] * (side == OURS)
+    if side == OURS:
+        run.advice.append(f"The way back is: {_stored_line(options, THEIRS)}")
     return f"{host.name} has {TITLES[side]}."
 
 
@@ -272,7 +280,7 @@ def _cluster_switch(options: Options, run: Run, local: Host, side: str) -> str:
 
 def switch(options: Options, run: Run) -> str:
     options.greeting = "switch_begin"
-    say("Step: look at this node.")
+    say("Step: check this node.")
     local = options.connect(socket.gethostname())
     work = _single_switch if local.text is None else _cluster_switch
     return work(options, run, local, THEIRS if options.back else OURS)

@@ -18,8 +18,6 @@ from ..run import names
 from ..settings import Settings
 from ..steps.load import KEY_BYTES
 
-LAST_IN_CLEAR = [3, 1, 10]      # later versions of Corosync 3 encrypt by default
-
 
 def _refusal(text: str) -> Refusal:
     return Refusal(Check.SWITCH_OBSTACLE, f"{text}\nNothing was changed.")
@@ -46,8 +44,14 @@ def key_find(files: list[Settings]) -> str | None:
     return keys[holders[0]] if holders else secrets.token_hex(KEY_BYTES)
 
 
-def encryption_remark(file: Settings, their_version: str, goal: str) -> str | None:
-    theirs_encrypts = ([*map(int, re.findall(r"\d+", their_version)[:3])] > LAST_IN_CLEAR
+def _encrypts_by_default(banner: str) -> bool:
+    """The banner is from `corosync -v`.  Only a build that cannot run without a cipher does."""
+    ciphers = re.search(r"crypto ciphers:(.*)", banner)
+    return ciphers is not None and "none" not in ciphers[1].split()
+
+
+def encryption_remark(file: Settings, their_banner: str, goal: str) -> str | None:
+    theirs_encrypts = (_encrypts_by_default(their_banner)
                        and file.keys.get("totem.transport", "knet") == "knet")
     if file.names_encryption or not file.is_encrypted or theirs_encrypts:
         return None

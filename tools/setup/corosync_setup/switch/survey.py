@@ -4,11 +4,8 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import sys
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Any
 
 from .. import Failure, new_defaults
@@ -30,9 +27,8 @@ from ..settings import LOOPBACK, WITNESS, Settings
 from ..steps.restart import quitting_text
 from . import defaults, maintenance
 from .obstacles import of_pacemaker
-from .packages import directory_read
+from .packages import Collection
 
-CHUNK = 2 ** 17     # An agent ends if one request takes longer than host.SILENCE_S to arrive.
 UNUSED_WATCHDOG = re.compile(r"resources\.watchdog_device.* is not used.*")
 
 
@@ -69,19 +65,6 @@ class Journal:
 def _refuse(reasons: list[str], check: Check = Check.SWITCH_OBSTACLE) -> None:
     if reasons:
         raise Refusal(check, "\n".join([*reasons, "Nothing was changed."]))
-
-
-def _given(options: Options) -> dict[str, str]:
-    return directory_read(Path(options.packages or os.path.dirname(os.path.realpath(sys.argv[0]))))
-
-
-def packages_collect(options: Options, hosts: list[Host]) -> None:
-    say(f"Step: collect both sets of packages on {names(hosts)}.")
-    call_all(hosts, "switch_draft")
-    for name, data in _given(options).items():
-        for at in range(0, len(data), CHUNK):
-            call_all(hosts, "switch_receive", name, data[at:at + CHUNK])
-    call_all(hosts, "switch_collect")
 
 
 def _obstacles(host: Host, facts: dict[str, Any], goal: str) -> list[str]:
@@ -122,7 +105,7 @@ class Survey:
     def __init__(self, options: Options, local: Host, goal: str) -> None:
         self.options, self.local, self.goal = options, local, goal
         self.facts = {local: local.call("switch_facts")}
-        self.collected: list[Host] = []
+        self.packages = Collection(options)
         self.files: dict[Host, Settings] = {}
         self.key: str | None = None         # some nodes lack it
         self.changes_provider = False
@@ -131,8 +114,12 @@ class Survey:
         if not facts["journal"] and (side_of(facts["version"]) != goal
                                      or (goal == THEIRS and facts["running"] != goal)):
             self._obstacles_refuse()
-            self._collect([local])
-        self.own = self._settings(local)
+            self.packages.attempt([local])
+        try:
+            self.own = self._settings(local)
+        except Failure:
+            self.packages.check()
+            raise
         self.own.list_check()
         say(f"Step: connect to {', '.join(node.names[0] for node in self.own.nodes)}.")
         self.hosts, self.errors = reach_all(options, local, self.own.nodes)
@@ -179,11 +166,6 @@ class Survey:
         _refuse([reason for host, facts in self.facts.items()
                  for reason in _obstacles(host, facts, self.goal)])
 
-    def _collect(self, hosts: list[Host]) -> None:
-        if hosts := [host for host in hosts if host not in self.collected]:
-            packages_collect(self.options, hosts)
-            self.collected += hosts
-
     def _files_check(self) -> None:
         own, self.files = self.own, {host: self._settings(host) for host in self.all}
         for file in self.files.values():
@@ -199,10 +181,11 @@ class Survey:
         for line in remarks[OURS][0].splitlines() if self.goal == OURS else []:
             say(f"    {line}")
         versions = {side: self.local.call("switch_versions", side)["corosync"] for side in OTHER}
-        if remark := defaults.encryption_remark(own, versions[THEIRS], self.goal):
+        if remark := defaults.encryption_remark(own, self.local.call("switch_features", THEIRS),
+                                                self.goal):
             say(remark)
         if self.knet_start_s() > 5 and own.keys.get("totem.transport", "knet") == "knet":
-            say("Note: With this token time, the distribution's daemon may need "
+            say("Note: With this token timeout, the distribution's daemon may need "
                 f"{self.knet_start_s():.0f} s for quorum after its start. knet_ping_interval: 200 "
                 "with a knet_ping_timeout in totem.interface shortens that.")
         say(f"Note: corosync {versions[self.goal]} replaces {versions[OTHER[self.goal]]}.")
@@ -299,13 +282,13 @@ class Survey:
 
     def check(self) -> Journal:
         if self.goal == THEIRS and WITNESS in self.own.keys:
-            _refuse(["The distribution's daemon knows no witness. First run: "
+            _refuse(["The distribution's daemon does not support a witness. First run: "
                      + self.options.line("witness", "remove")])
         say(f"Step: check the members and their programs on {names(self.all)}.")
         self.found = survey(self.hosts, self.options)
         earlier = self._unmanaged(self._cluster_note())
         self._state_check()
-        self._collect(self.all)
+        self.packages.complete(self.all)
         say(f"Step: check the files, keys and ports on {names(self.all)}.")
         self._files_check()
         self._programs_check()
