@@ -116,7 +116,7 @@ machine_boot()
 		mount -t tmpfs none /run/dev || exit 1
 		for device in null zero full random urandom tty; do
 			touch /run/dev/$device
-			mount --bind /dev/$device /run/dev/$device || exit 1
+			mount --bind -o ro /dev/$device /run/dev/$device || exit 1
 		done
 		mkdir -m 1777 /run/dev/shm
 		ln -s /proc/self/fd /run/dev/fd
