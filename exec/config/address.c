@@ -142,7 +142,7 @@ prefix_cut(char *text, bool network, const char **ret_why)
 	bits = address_parse(text, bytes);
 	if (bits == 0 || config_number(slash + 1, &prefix) < 0 || prefix > bits)
 		return -EINVAL;
-	*ret_why = "the prefix length is no part of the address";
+	*ret_why = "the prefix length is not part of the address";
 	if (network || prefix + 1 >= bits || !is_zero_from(bytes, (unsigned int) prefix, bits))
 		return 0;
 	*ret_why = " (this is the address of a network)";
@@ -167,7 +167,7 @@ config_address_read(char text[static CONFIG_TEXT_MAX], bool network, const char 
 		text[len - 2] = '\0';
 		if (address_parse(text, bytes) != V6_BITS)
 			return -EINVAL;
-		*ret_why = "the brackets are no part of the address";
+		*ret_why = "the brackets are not part of the address";
 		return 0;
 	}
 	if (prefix_cut(text, network, ret_why) < 0)
@@ -178,7 +178,7 @@ config_address_read(char text[static CONFIG_TEXT_MAX], bool network, const char 
 		*ret_why = " (four numbers from 0 to 255, without leading zeros)";
 	len = strcspn(text, ":");
 	if (len > 0 && text[len] != '\0' && strchr(text + len + 1, ':') == nullptr)
-		*ret_why = " (its port has a key of its own)";
+		*ret_why = " (set the port with a separate key, such as mcastport)";
 	return -EINVAL;
 }
 

@@ -178,9 +178,9 @@ section_unknown(struct reading *in, const char *section, unsigned int line)
 	char near[CONFIG_TEXT_MAX], name[CONFIG_PATH_MAX];
 
 	if (dot != nullptr && config_section_known(config_section_name(dot + 1, name)))
-		config_report(in->reports, CONFIG_WARNING, in->file, line,
-		    "unknown section %s is ignored; %s stands in no other section: a '}' may be "
-		    "missing before it", section, dot + 1);
+		config_report(in->reports, CONFIG_WARNING, in->file, line, "unknown section %s is "
+		    "ignored; %s is a top-level section, so a '}' may be missing before it",
+		    section, dot + 1);
 	else if (config_section_near(section, near, sizeof near))
 		config_report(in->reports, CONFIG_WARNING, in->file, line,
 		    "unknown section %s is ignored; the nearest known one is %s", section, near);
@@ -197,8 +197,9 @@ section_begin(struct reading *in, const char *section, unsigned int line)
 	in->unknown[0] = '\0';
 	if (in->config->was_read && strcmp(section, "uidgid") != 0
 	    && strchr(section, '.') == nullptr)
-		config_report(in->reports, CONFIG_WARNING, in->file, line, "section %s belongs "
-		    "into corosync.conf: here, reloads and programs do not see its keys", section);
+		config_report(in->reports, CONFIG_WARNING, in->file, line, "section %s belongs in "
+		    "corosync.conf; reloads and programs do not see its keys in this file",
+		    section);
 	if (strcmp(section, "nodelist.node") == 0 || strcmp(section, "totem.interface.member") == 0
 	    || strcmp(section, "totem.interface") == 0
 	    || strcmp(section, "logging.logger_subsys") == 0 || strcmp(section, "uidgid") == 0)
@@ -243,10 +244,9 @@ key_unknown(struct reading *in, const struct config_event *event)
 		return;
 	}
 	home = config_key_home(event->key);
-	config_report(in->reports, CONFIG_WARNING, in->file, event->line,
-	    "unknown key %s%s%s is ignored%s%s", event->section, dot, event->key,
-	    home != nullptr ? "; a key of that name belongs into section " : "",
-	    home != nullptr ? home : "");
+	config_report(in->reports, CONFIG_WARNING, in->file, event->line, "unknown key %s%s%s is "
+	    "ignored%s%s", event->section, dot, event->key, home != nullptr ? "; a key of that "
+	    "name belongs in section " : "", home != nullptr ? home : "");
 }
 
 /* Where the key's struct begins, NULL when that section had no room (reported already). */
@@ -277,9 +277,8 @@ key_line_note(struct reading *in, const struct config_key *key, const struct con
 	if (*line != 0 && key->effect != CONFIG_IGNORED
 	    && key->type != CONFIG_USER && key->type != CONFIG_GROUP
 	    && key->type != CONFIG_REPLICAS)
-		config_report(in->reports, CONFIG_WARNING, in->file, event->line,
-		    "%s.%s is given at line %u already; this one is used", event->section,
-		    event->key, *line);
+		config_report(in->reports, CONFIG_WARNING, in->file, event->line, "%s.%s is also "
+		    "set at line %u; the later value is used", event->section, event->key, *line);
 	*line = event->line;
 }
 

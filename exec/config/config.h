@@ -34,9 +34,13 @@
 #define CONFIG_NICE_LAST	19
 #define CONFIG_VOTEQUORUM	"corosync_votequorum"
 
-/* With IBA, config_finish() sets `verbs`, and `transport` to the one of the others that is used
- * beside it. */
-enum config_transport { CONFIG_TRANSPORT_UDPU, CONFIG_TRANSPORT_UDP, CONFIG_TRANSPORT_IBA };
+/* config_finish() replaces IBA and KNET by one of the first two, and sets `verbs` or `is_knet`. */
+enum config_transport {
+	CONFIG_TRANSPORT_UDPU,
+	CONFIG_TRANSPORT_UDP,
+	CONFIG_TRANSPORT_IBA,
+	CONFIG_TRANSPORT_KNET,
+};
 enum config_ip_version { CONFIG_IP_64, CONFIG_IP_46, CONFIG_IP_4, CONFIG_IP_6 };
 enum config_debug { CONFIG_DEBUG_OFF, CONFIG_DEBUG_ON, CONFIG_DEBUG_TRACE };
 enum config_timestamp { CONFIG_TIMESTAMP_OFF, CONFIG_TIMESTAMP_ON, CONFIG_TIMESTAMP_HIRES };
@@ -145,6 +149,7 @@ struct config_log {
 
 struct config {
 	/* totem */
+	bool is_knet;			/* The file names that transport, or none. */
 	bool verbs;			/* transport iba, beside `transport` */
 	uint64_t version, transport, ip_version, node_id, clear_node_high_bit;
 	uint64_t netmtu, knet_mtu;		/* see config_mtu() */
@@ -317,6 +322,10 @@ enum totem_link_mode config_link_mode(const struct config *config);
  * NULL.  `reports` are those of `next`, whose ids are complete. */
 const char *config_link_fault_new(const struct config *now, const struct config *next,
     const struct config_reports *reports);
+/* The traffic class of all packets. */
+uint8_t config_dscp(const struct config *config);
+/* Whether nodes that the file does not list may join. */
+bool config_admits_unlisted(const struct config *config);
 /* The largest IP packet that may be sent now, and the largest that a reload can allow. */
 uint32_t config_mtu(const struct config *config);
 uint32_t config_mtu_most(const struct config *config);

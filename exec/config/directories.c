@@ -48,10 +48,9 @@ check(const struct config *config, const char *key, const char *path, enum confi
 
 	if (r < 0)
 		config_report(reports, kind, file, config_key_line(config, "system", key),
-		    "system.%s: '%.200s' cannot be used: %s%.200s%s", key, path,
-		    strcmp(at, path) != 0 ? at : "", strcmp(at, path) != 0 ? ": " : "",
-		    r == -EPERM ? "it belongs to or can be written by somebody else"
-		    : strerror(-r));
+		    "system.%s: '%.200s' cannot be used: %s%.200s%s", key, path, strcmp(at, path) !=
+		    0 ? at : "", strcmp(at, path) != 0 ? ": " : "", r == -EPERM ? "another user "
+		    "owns it or can write to it" : strerror(-r));
 }
 
 void

@@ -180,16 +180,17 @@ config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
 {
 	const struct totem_timing *t = &config->timing;
 	const char *source = config->silence_ms != CONFIG_UNSET ? "totem.silence_timeout"
-	    : config->survived_ms > token_silence_ns(config) / MS_NS ? "for quorum.device.timeout"
+	    : config->survived_ms > token_silence_ns(config) / MS_NS
+	    ? "raised to fit quorum.device.timeout"
 	    : token_silence_ns(config) < t->token_ns * 3 / 2
-	    ? "1.5 times totem.token, and 20 s for the size of the cluster"
+	    ? "1.5 times totem.token, plus 20 s for a large cluster"
 	    : "1.5 times totem.token with token_coefficient";
 	const char *advice = config->silence_ms != CONFIG_UNSET ? ""
 	    : " A shorter totem.silence_timeout speeds up failover, but Pacemaker fences a node "
 	    "that pauses for longer.";
 
-	(void) snprintf(text, CONFIG_TEXT_MAX, "A node may be silent for %" PRIu64 " ms (%s), and "
-	    "is excluded after %" PRIu64 " ms.%s", config->survived_ms, source,
+	(void) snprintf(text, CONFIG_TEXT_MAX, "The failure timeout is %" PRIu64 " ms (%s). An "
+	    "unresponsive node is excluded after %" PRIu64 " ms.%s", config->survived_ms, source,
 	    totem_verdict_ns(t) / MS_NS, advice);
 }
 
@@ -199,12 +200,11 @@ fencing_check(const struct config *config, const char *file, struct config_repor
 	const uint64_t sum_ms = (config->timing.token_ns + config->timing.consensus_ns) / MS_NS;
 
 	if (config->survived_ms > sum_ms && reports->error_count == 0)
-		config_report(reports, CONFIG_WARNING, file,
-		    line_of(config, "silence_timeout", "consensus"),
-		    "a node may be silent for %" PRIu64 " ms, but crmsh computes the times of sbd "
-		    "and of fencing from token plus consensus (%" PRIu64 " ms); raise "
-		    "totem.consensus, or set a shorter totem.silence_timeout",
-		    config->survived_ms, sum_ms);
+		config_report(reports, CONFIG_WARNING, file, line_of(config, "silence_timeout",
+		    "consensus"), "the failure timeout is %" PRIu64 " ms, but crmsh computes the "
+		    "timeouts of sbd and fencing from token plus consensus (%" PRIu64 " ms); raise "
+		    "totem.consensus, or set a shorter totem.silence_timeout", config->survived_ms,
+		    sum_ms);
 }
 
 /* A look at /etc/pve itself would hang or fail with pmxcfs. */
@@ -231,11 +231,10 @@ config_check_proxmox(const struct config *config, const char *file, struct confi
 	if (!config->on_proxmox)
 		return;
 	if (config->survived_ms > PROXMOX_MS_MAX)
-		config_report(reports, CONFIG_WARNING, file,
-		    line_of(config, "silence_timeout", "token"),
-		    "a node may be silent for %" PRIu64 " ms, so with the HA of Proxmox a node "
-		    "that is cut off can outlive its lock; set totem.silence_timeout to at most %u",
-		    config->survived_ms, PROXMOX_MS_MAX);
+		config_report(reports, CONFIG_WARNING, file, line_of(config, "silence_timeout",
+		    "token"), "the failure timeout is %" PRIu64 " ms, so with Proxmox HA a "
+		    "partitioned node can still run its guests after its lock has expired; set "
+		    "totem.silence_timeout to at most %u", config->survived_ms, PROXMOX_MS_MAX);
 	if (worst_ms > PROXMOX_WAIT_MS)
 		config_report(reports, CONFIG_NOTE, file,
 		    line_of(config, "silence_timeout", "token"),
@@ -264,9 +263,9 @@ consensus_set(struct config *config, struct totem_timing *t, const char *file,
 		    PRIu64 " ms)", t->consensus_ns / MS_NS, t->join_ns / MS_NS);
 	} else if (t->consensus_ns < least_ns) {
 		config_report(reports, CONFIG_NOTE, file, line_of(config, "consensus", "token"),
-		    "totem.consensus has no effect: the failure detector ends waiting; a daemon "
-		    "that waits for it wants at least 1.2 * token (%" PRIu64 " ms), and it is %"
-		    PRIu64 " ms", least_ns / MS_NS, t->consensus_ns / MS_NS);
+		    "totem.consensus has no effect here, because the failure timeout limits a "
+		    "membership change; Corosync 3 needs at least 1.2 * token (%" PRIu64 " ms), "
+		    "and it is %" PRIu64 " ms", least_ns / MS_NS, t->consensus_ns / MS_NS);
 	}
 }
 

@@ -28,9 +28,9 @@ void
 config_habits_report(struct config *config, const char *file, struct config_reports *reports)
 {
 	static const char *const what[] = {
-		[CONFIG_HABIT_COMMENT] = "a comment behind a value is not part of the value",
+		[CONFIG_HABIT_COMMENT] = "a comment after a value is not part of the value",
 		[CONFIG_HABIT_QUOTES] = "quotes around a value are not part of the value",
-		[CONFIG_HABIT_UNIT] = "a unit behind a number is not part of the number",
+		[CONFIG_HABIT_UNIT] = "a unit after a number is not part of the number",
 	};
 
 	for (size_t habit = 0; habit < CONFIG_HABITS; habit++) {
@@ -43,7 +43,7 @@ config_habits_report(struct config *config, const char *file, struct config_repo
 			text_add(&others, " and %u more", lines->count - CONFIG_HABIT_LINES_MAX);
 		if (lines->count > 0)
 			config_report(reports, CONFIG_NOTE, file, lines->line[0], "%s here, but "
-			    "other versions refuse or misread such a line%s", what[habit],
+			    "Corosync 3 refuses or misreads such a line%s", what[habit],
 			    others.str);
 		*lines = (struct config_habit_lines) { .count = 0 };
 	}

@@ -8,6 +8,7 @@
  */
 #include <arpa/inet.h>
 #include <inttypes.h>
+#include <netinet/ip.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -55,6 +56,15 @@ config_link_mode(const struct config *config)
 {
 	return (enum totem_link_mode) (config->link_mode != CONFIG_UNSET ? config->link_mode
 	    : config->rrp_mode);
+}
+
+/* Corosync 3 asks for low delay with knet.  That bit of the old type of service is class 4. */
+uint8_t
+config_dscp(const struct config *config)
+{
+	if (config->ip_dscp != CONFIG_UNSET)
+		return (uint8_t) config->ip_dscp;
+	return config->is_knet ? IPTOS_LOWDELAY >> 2 : 0;
 }
 
 uint32_t
@@ -163,7 +173,7 @@ sections_place(const struct checking *c)
 		link = &config->link[section->number];
 		if (link->line != 0)
 			config_report(c->reports, CONFIG_WARNING, c->file, section->line,
-			    "totem.interface: link %" PRIu64 " has a section at line %u already; "
+			    "totem.interface: link %" PRIu64 " already has a section at line %u; "
 			    "this one has no effect", section->number, link->line);
 		else
 			*link = *section;
@@ -284,8 +294,8 @@ multicast_check(const struct checking *c, uint32_t number)
 	if (link->multicast[0] == '\0') {
 		if (!link->broadcast && c->config->cluster_name[0] == '\0' && udp)
 			link_fault(c, number, link->line, "totem.interface.mcastaddr is missing "
-			    "for transport udp; allowed: a multicast address, or "
-			    "totem.cluster_name to make one from");
+			    "for transport udp; allowed: a multicast address, or a "
+			    "totem.cluster_name to derive one from");
 		return;
 	}
 	if (!(inet_pton(AF_INET, link->multicast, &v4) == 1 && IN_MULTICAST(ntohl(v4.s_addr)))
@@ -449,8 +459,8 @@ address_fits(const struct checking *c, struct config_node *node, uint32_t link, 
 		*first = text;
 	if (family == AF_UNSPEC || family == config_address_family(*first))
 		return true;
-	address_warn(c, node, link, "'%s' is of another family than '%s'; allowed: addresses of "
-	    "one family on each link", text, *first);
+	address_warn(c, node, link, "'%s' is not of the same IP version as '%s'; allowed: "
+	    "addresses of one IP version on each link", text, *first);
 	return false;
 }
 

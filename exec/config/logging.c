@@ -40,10 +40,10 @@ subsystem_check(const struct config_log *log, const char *file, struct config_re
 	for (size_t i = 0; i < sizeof upper; i++)
 		upper[i] = (char) toupper((unsigned char) log->subsys[i]);
 	near = config_name_near(upper, subsystems, count);
-	config_report(reports, CONFIG_WARNING, file, log->line,
-	    "logging.logger_subsys.subsys: unknown subsystem '%.100s' has no effect, unless an "
-	    "engine brings it%s%s", log->subsys,
-	    near != nullptr ? "; the nearest known one is " : "", near != nullptr ? near : "");
+	config_report(reports, CONFIG_WARNING, file, log->line, "logging.logger_subsys.subsys: "
+	    "unknown subsystem '%.100s' has no effect, unless an added service module logs under "
+	    "that name%s%s", log->subsys, near != nullptr ? "; the nearest known one is " : "", near
+	    != nullptr ? near : "");
 }
 
 void
@@ -61,7 +61,8 @@ config_finish_logging(const struct config *config, const char *file,
 		to_logfile = to_logfile || log->to_logfile == 1;
 		if (log->subsys[0] == '\0' && !log->has_subsys_line)
 			config_report(reports, CONFIG_ERROR, file, log->line,
-			    "logging.logger_subsys: subsys is missing; allowed: a subsystem's tag");
+			    "logging.logger_subsys: subsys is missing; allowed: the name of a "
+			    "subsystem, such as QUORUM");
 		else
 			subsystem_check(log, file, reports);
 	}

@@ -28,9 +28,9 @@ node_id_derive(struct config *config, struct config_node *node, const char *file
 	if (node->refused)
 		return;
 	if (strchr(node->address[0], ':') != nullptr || node->address[0][0] == '\0') {
-		config_report(reports, CONFIG_ERROR, file, node->line,
-		    "nodelist.node: nodeid is missing for '%s'; allowed: a number from 1 to "
-		    "4294967295 (only an IPv4 address%s can do without)", config_node_address(node),
+		config_report(reports, CONFIG_ERROR, file, node->line, "nodelist.node: nodeid is "
+		    "missing for '%s'; allowed: a number from 1 to 4294967295 (it is optional only "
+		    "with an IPv4 address%s)", config_node_address(node),
 		    node->address[0][0] == '\0' ? " in ring0_addr" : "");
 		return;
 	}
@@ -61,8 +61,8 @@ families_agree(const struct config *config, const char *file, struct config_repo
 			continue;
 		config_report(reports, CONFIG_ERROR, file, node->line, "nodelist.node.ring0_addr: "
 		    "'%s' is an IPv%c address, but that of the node at line %u, '%s', is an IPv%c "
-		    "address; allowed: addresses of one family", node->address[0], v6 ? '6' : '4',
-		    first->line, first->address[0], v6 ? '4' : '6');
+		    "address; allowed: addresses of one IP version", node->address[0],
+		    v6 ? '6' : '4', first->line, first->address[0], v6 ? '4' : '6');
 		return;
 	}
 }
@@ -177,10 +177,10 @@ nodes_distinct(struct config *config, const char *file, struct config_reports *r
 			    && strcmp(a->address[0], b->address[0]) == 0;
 
 			if (share_socket) {
-				config_tolerate(reports, file, b->line,
-				    "nodelist.node: '%s' port %" PRIu64 " is the node at line %u "
-				    "too; nodes on one machine need a port of their own",
-				    b->address[0], b->port, a->line);
+				config_tolerate(reports, file, b->line, "nodelist.node: '%s' port %"
+				    PRIu64 " is also used by the node at line %u; nodes on one "
+				    "machine need different ports", b->address[0], b->port,
+				    a->line);
 				b->fault[0] = (uint16_t) reports->count;
 			}
 			if (a->name[0] != '\0' && strcmp(a->name, b->name) == 0)
@@ -270,19 +270,23 @@ idle_sections_drop(struct config *config, const char *file, struct config_report
 static void
 transport_choose(struct config *config, const char *file, struct config_reports *reports)
 {
+	const bool is_named = config_key_line(config, "totem", "transport") != 0;
+
 	if (config->transport == CONFIG_TRANSPORT_IBA) {
 		config->verbs = true;
 		config->transport = config->node_count > 0 ? CONFIG_TRANSPORT_UDPU
 		    : CONFIG_TRANSPORT_UDP;
 		return;
 	}
-	if (config->node_count > 0 || config->section_count == 0
-	    || config_key_line(config, "totem", "transport") != 0)
+	if (config->transport == CONFIG_TRANSPORT_KNET || !is_named) {
+		config->is_knet = config->node_count > 0;
+		config->transport = CONFIG_TRANSPORT_UDPU;
+	}
+	if (config->node_count > 0 || config->section_count == 0 || is_named)
 		return;
 	config->transport = CONFIG_TRANSPORT_UDP;
 	config_report(reports, CONFIG_NOTE, file, config->sections[0].line, "totem.interface "
-	    "without a node list means multicast (transport: udp), as in the 1.x and 2.x "
-	    "generations");
+	    "without a node list means multicast (transport: udp), as in Corosync 1 and 2");
 }
 
 /* Then nobody knows which ids the list has. */
@@ -307,13 +311,13 @@ node_id_check(struct config *config, const char *file, struct config_reports *re
 	config->node_id_hint = true;
 	if (!config_ids_complete(config)
 	    || config_node_index(config, (uint32_t) config->node_id) >= 0) {
-		config_report(reports, CONFIG_NOTE, file, line, "totem.nodeid: the addresses in "
-		    "the node list say which node this is; %" PRIu64 " counts only where several "
-		    "of its nodes are on this machine", config->node_id);
+		config_report(reports, CONFIG_NOTE, file, line, "totem.nodeid: this node is "
+		    "identified by its address in the node list; the id %" PRIu64 " is used only "
+		    "if several listed nodes are on this machine", config->node_id);
 		return;
 	}
 	config_report(reports, CONFIG_WARNING, file, line, "totem.nodeid: %" PRIu64 " has no "
-	    "effect: it is not in the node list, which says the id of each node", config->node_id);
+	    "effect: the node list sets the ids, and does not have this one", config->node_id);
 	config->node_id = CONFIG_UNSET;
 }
 
@@ -341,6 +345,12 @@ config_ids_complete(const struct config *config)
 	/* They are sorted, and CONFIG_UNSET is the largest number. */
 	return config->node_count == 0
 	    || config->nodes[config->node_count - 1].node_id != CONFIG_UNSET;
+}
+
+bool
+config_admits_unlisted(const struct config *config)
+{
+	return config->node_count == 0 || !config->block_unlisted;
 }
 
 int

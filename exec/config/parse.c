@@ -85,7 +85,7 @@ static int
 section_close(struct parser *p)
 {
 	if (p->depth == 0)
-		return fail(p, "this '}' ends no section");
+		return fail(p, "this '}' has no matching '{'");
 	p->path[p->path_len[--p->depth]] = '\0';
 	return 0;
 }
@@ -100,7 +100,7 @@ no_colon(struct parser *p, const char *text)
 	const char *advice = "";
 
 	if (strstr(text, "\xef\xbc\x9a") != nullptr)		/* U+FF1A, of Chinese keyboards */
-		advice = "; its colon is not the one of ASCII";
+		advice = "; its colon is not an ASCII character";
 	else if (strchr(text, '=') != nullptr || (isalpha((unsigned char) text[0])
 	    && word_len < strlen(text)))
 		advice = "; a colon separates a key from its value";

@@ -51,9 +51,9 @@ config_finish_quorum(struct config *config, const char *file, struct config_repo
 
 	provider_choose(config, file, reports);
 	if (strcmp(config->quorum_provider, TESTQUORUM) == 0)
-		config_report(reports, CONFIG_WARNING, file,
-		    config_key_line(config, "quorum", "provider"), "quorum.provider: testquorum is "
-		    "only for tests, because each node has quorum while its own key quorate is 1");
+		config_report(reports, CONFIG_WARNING, file, config_key_line(config, "quorum",
+		    "provider"), "quorum.provider: testquorum is only for tests, because it "
+		    "reports quorum whenever the local key quorum.quorate is 1");
 	else if (quorate_line != 0)
 		config_report(reports, CONFIG_NOTE, file, quorate_line, "quorum.quorate has no "
 		    "effect: only the provider testquorum reads it");

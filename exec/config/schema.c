@@ -49,12 +49,12 @@ enum {
 #define PRIORITIES "emerg alert crit err|error warning|warn notice info debug"
 #define FACILITIES "kern user mail daemon auth syslog lpr news uucp cron authpriv ftp " \
 	"12 13 14 15 local0 local1 local2 local3 local4 local5 local6 local7"
-#define DETECTOR "the failure detector has keys of its own: heartbeat_interval, silence_timeout"
-#define ADAPTIVE "flow control adapts to loss and to the slowest member by itself"
+#define DETECTOR "failure detection uses the keys heartbeat_interval and silence_timeout"
+#define ADAPTIVE "flow control adapts automatically to packet loss and slow members"
 #define MODES "passive|none active rr"
 #define PROBED "probes decide when a link has failed and when it works again"
 #define NO_COMPRESSION "messages are not compressed"
-#define NOT_VOTEQUORUM "the quorum engine has no such setting"
+#define NOT_VOTEQUORUM "votequorum has no such setting"
 
 const struct config_key config_keys[] = {
 	COUNT("totem", "version", ROOT(version), CONFIG_UNSET, 2, 2, RESTART | COMMON | LOCKED,
@@ -89,7 +89,7 @@ const struct config_key config_keys[] = {
 	SILENT("totem", "bypass_allowed_groups", RELOAD),
 	SILENT("totem", "bypass_forbidden_groups", RELOAD),
 	CHOICE("totem", "transport", ROOT(transport), CONFIG_TRANSPORT_UDPU,
-	    "udpu|knet|none udp iba|rdma", SPLITS | COMMON | LOCKED),
+	    "udpu udp iba|rdma knet|none", SPLITS | COMMON | LOCKED),
 	CHOICE("totem", "ip_version", ROOT(ip_version), CONFIG_IP_64, "ipv6-4 ipv4-6 ipv4 ipv6",
 	    BLOCKS | COMMON | LOCKED),
 	COUNT("totem", "nodeid", ROOT(node_id), CONFIG_UNSET, 0, UINT32_MAX, RESTART | LOCKED,
@@ -107,13 +107,13 @@ const struct config_key config_keys[] = {
 	CHOICE("totem", "link_mode", ROOT(link_mode), CONFIG_UNSET, MODES, RELOAD | LENIENT),
 	CHOICE("totem", "rrp_mode", ROOT(rrp_mode), TOTEM_PASSIVE, MODES,
 	    RELOAD | LOCKED | LENIENT),
-	NUMBER("totem", "ip_dscp", DSCP, ROOT(ip_dscp), 0, 0, 63, RELOAD | LENIENT),
+	NUMBER("totem", "ip_dscp", DSCP, ROOT(ip_dscp), CONFIG_UNSET, 0, 63, RELOAD | LENIENT),
 	COUNT("totem", "iba_service_level", ROOT(iba_service_level), 0, 0, 15, RESTART | LENIENT),
 	BYTES("totem", "socket_buffer", ROOT(socket_buffer_bytes), 4194304, 65536, 268435456,
 	    RESTART),
 	BOOL("totem", "udp_offload", ROOT(udp_offload), 1, RESTART),
 	BOOL("totem", "block_unlisted_ips", ROOT(block_unlisted), 1,
-	    RESTART | COMMON | SHOWN | LENIENT),
+	    RELOAD | COMMON | SHOWN | LENIENT),
 	SEALING("totem", "secauth", RELOAD | COMMON | LOCKED),
 	SEALING("totem", "crypto_cipher", RELOAD | COMMON | LOCKED),
 	SEALING("totem", "crypto_hash", RELOAD | COMMON | LOCKED),
@@ -123,25 +123,25 @@ const struct config_key config_keys[] = {
 	NO_EFFECT("totem", "crypto_model", "it names a library, and NSS encrypts the frames",
 	    LOCKED),
 	NO_EFFECT("totem", "crypto_accept", "encrypted frames have one format", LOCKED),
-	NO_EFFECT("totem", "send_join", "joins are spread by chance already", SHOWN, CONFIG_U32),
-	NO_EFFECT("totem", "downcheck", "an interface that goes down is never left for another",
+	NO_EFFECT("totem", "send_join", "join messages always have a random delay", SHOWN, CONFIG_U32),
+	NO_EFFECT("totem", "downcheck", "the daemon keeps its address while the interface is down",
 	    SHOWN, CONFIG_U32, .initial = 1000),
 	NO_EFFECT("totem", "heartbeat_failures_allowed", DETECTOR, SHOWN, CONFIG_U32),
 	NO_EFFECT("totem", "max_network_delay", DETECTOR, SHOWN, CONFIG_U32, .initial = 50),
 	NO_EFFECT("totem", "max_messages", ADAPTIVE, SHOWN, CONFIG_U32, .initial = 17),
-	NO_EFFECT("totem", "miss_count_const", "a gap is known by the token, not by counting",
+	NO_EFFECT("totem", "miss_count_const", "the token shows which packets were lost",
 	    SHOWN, CONFIG_U32, .initial = 5),
 	NO_EFFECT("totem", "cancel_token_hold_on_retransmit",
-	    "the token never rests while a message is missing", SHOWN),
+	    "the token is never held while a message is missing", SHOWN),
 	NO_EFFECT("totem", "threads", "one thread handles all data", LOCKED, CONFIG_U32),
-	NO_EFFECT("totem", "vsftype", "quorum.provider says who decides about quorum"),
+	NO_EFFECT("totem", "vsftype", "quorum.provider selects the quorum algorithm"),
 	NO_EFFECT("totem", "rrp_problem_count_timeout", PROBED, 0, CONFIG_U32),
 	NO_EFFECT("totem", "rrp_problem_count_threshold", PROBED, 0, CONFIG_U32),
 	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", PROBED, 0, CONFIG_U32),
 	NO_EFFECT("totem", "rrp_token_expired_timeout", PROBED, 0, CONFIG_U32),
 	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", PROBED, 0, CONFIG_U32),
 	NO_EFFECT("totem", "knet_pmtud_interval",
-	    "a smaller size is noticed at once, and a larger one within 30 s", SHOWN, CONFIG_U32,
+	    "a smaller MTU is detected at once, and a larger one within 30 s", SHOWN, CONFIG_U32,
 	    .initial = 30),
 	NO_EFFECT("totem", "knet_compression_model", NO_COMPRESSION),
 	NO_EFFECT("totem", "knet_compression_threshold", NO_COMPRESSION, 0, CONFIG_U32),
@@ -164,7 +164,7 @@ const struct config_key config_keys[] = {
 	NO_EFFECT("totem.interface", "knet_ping_timeout", DETECTOR, 0, CONFIG_U32),
 	NO_EFFECT("totem.interface", "knet_ping_precision", DETECTOR, 0, CONFIG_U32),
 	NO_EFFECT("totem.interface", "knet_pong_count", DETECTOR, 0, CONFIG_U32),
-	NO_EFFECT("totem.interface", "knet_transport", "frames travel by UDP"),
+	NO_EFFECT("totem.interface", "knet_transport", "each link uses UDP"),
 	KEY("totem.interface.member", "memberaddr", ADDRESS, NODE(address[0]), BLOCKS | COMMON),
 
 	KEY("nodelist.node", "ring0_addr", ADDRESS, NODE(address[0]), RELOAD | COMMON),
@@ -197,7 +197,7 @@ const struct config_key config_keys[] = {
 	SILENT("quorum", "auto_tie_breaker_node", BLOCKS | COMMON | LOCKED),
 	SILENT("quorum", "allow_downscale", RESTART | COMMON | LOCKED, CONFIG_U8),
 	NO_EFFECT("quorum", "expected_votes_tracking",
-	    "changes of the voters are always kept on disk", LOCKED, CONFIG_U8),
+	    "changes of the expected votes are always stored on disk", LOCKED, CONFIG_U8),
 	SILENT("quorum", "cancel_wait_for_all", RELOAD | COMMON),
 	SILENT("quorum", "witness", RELOAD | COMMON | LOCKED),
 	SILENT("quorum", "witness_id", RELOAD | COMMON | LOCKED),
@@ -257,8 +257,8 @@ const struct config_key config_keys[] = {
 	COUNT("system", "client_limit", ROOT(client_limit), 32768, 1, 60000, RELOAD),
 	BOOL("system", "list_latency", ROOT(list_latency), 0, RELOAD),
 	NO_EFFECT("system", "qb_ipc_type", "clients are connected by shared memory"),
-	NO_EFFECT("system", "move_to_root_cgroup", "the service manager places the daemon"),
-	NO_EFFECT("system", "allow_knet_handle_fallback", "there is no knet"),
+	NO_EFFECT("system", "move_to_root_cgroup", "systemd chooses the cgroup of the daemon"),
+	NO_EFFECT("system", "allow_knet_handle_fallback", "the daemon does not use knet"),
 
 	KEY("resources", "watchdog_device", TEXT, ROOT(watchdog_device), RESTART | LENIENT),
 	COUNT("resources", "watchdog_timeout", ROOT(watchdog_timeout_s), 6, 1, 120,
@@ -273,17 +273,17 @@ const size_t config_key_count = sizeof config_keys / sizeof config_keys[0];
 
 const struct config_foreign config_foreign[] = {
 	{ "quorum.device", nullptr },	/* the quorum engine reads it */
-	{ "aisexec", "the service manager says who runs the daemon" },
-	{ "service", "the daemon loads all engines of its directory, and starts no programs" },
-	{ "compatibility", "there is one protocol" },
-	{ "amf", "the engine for it does not exist any more" },
-	{ "event", "the engine for it does not exist any more" },
-	{ "logging.logging_daemon", "other daemons log for themselves" },
+	{ "aisexec", "systemd sets the user of the daemon" },
+	{ "service", "the daemon loads all installed services, and starts no programs" },
+	{ "compatibility", "there is no compatibility mode" },
+	{ "amf", "that service no longer exists" },
+	{ "event", "that service no longer exists" },
+	{ "logging.logging_daemon", "it configures the log of another daemon" },
 	{ "resources.system", "load and memory are not monitored" },
 	{ "resources.process", "libsam supervises processes" },
 	{ "nozzle", "there is no virtual network interface" },
-	{ "pload", "the load engine is not installed" },
-	{ "cfg", "the configuration engine takes no keys" },
+	{ "pload", "the load generator is not included" },
+	{ "cfg", "the service cfg has no settings" },
 };
 const size_t config_foreign_count = sizeof config_foreign / sizeof config_foreign[0];
 

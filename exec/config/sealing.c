@@ -75,8 +75,8 @@ word_set(struct config *config, size_t row, const struct config_event *event, co
 			continue;
 		if (*at > CONFIG_CIPHER_NONE && word->asks <= CONFIG_CIPHER_NONE)
 			config_report(reports, CONFIG_ERROR, file, event->line, "%s.%s: this line "
-			    "asks for frames in clear, but an earlier one asks for encryption; "
-			    "delete one of them", event->section, event->key);
+			    "turns encryption off, but an earlier one turns it on; delete one of "
+			    "them", event->section, event->key);
 		*at = word->asks;
 		return;
 	}
@@ -144,8 +144,8 @@ idle_key_report(const struct config *config, const char *file, struct config_rep
 
 		if (line > 0)
 			config_report(reports, CONFIG_NOTE, file, line, "totem.%s has no effect: "
-			    "frames are sent in clear; crypto_cipher: aes256 and "
-			    "crypto_hash: sha256 would encrypt them", names[i]);
+			    "cluster traffic is unencrypted; crypto_cipher: aes256 and "
+			    "crypto_hash: sha256 would encrypt it", names[i]);
 	}
 }
 
@@ -194,10 +194,9 @@ config_finish_sealing(struct config *config, const char *file, struct config_rep
 	}
 	if (secauth && sealing->cipher == CONFIG_CIPHER_NONE
 	    && sealing->hash == CONFIG_CIPHER_NONE) {
-		config_report(reports, CONFIG_WARNING, file,
-		    config_key_line(config, "totem", "secauth"), "totem.secauth asks for "
-		    "encryption, but crypto_cipher and crypto_hash say none: frames are sent in "
-		    "clear");
+		config_report(reports, CONFIG_WARNING, file, config_key_line(config, "totem",
+		    "secauth"), "totem.secauth asks for encryption, but crypto_cipher and "
+		    "crypto_hash are none, so cluster traffic is unencrypted");
 		return;
 	}
 	if (sealing->cipher > CONFIG_CIPHER_NONE)
@@ -214,7 +213,7 @@ config_finish_sealing(struct config *config, const char *file, struct config_rep
 	    "%s, which also authenticates them; no other cipher or hash is used",
 	    cipher_name(config->cipher));
 	if (is_asked(sealing, sealing->cipher) && !is_asked(sealing, sealing->hash))
-		config_report(reports, CONFIG_NOTE, file, config->cipher_line, "pcs and the "
-		    "distribution's corosync refuse a cipher without a hash; write "
-		    "crypto_hash: sha256 in the section totem");
+		config_report(reports, CONFIG_NOTE, file, config->cipher_line, "pcs and Corosync 3 "
+		    "refuse a cipher without a hash; write crypto_hash: sha256 in the section "
+		    "totem");
 }

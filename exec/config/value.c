@@ -276,9 +276,9 @@ text_set(const struct target *t, char *at)
 		    "%s.%s: '%.100s': the ';' is part of the value", t->event->section,
 		    t->event->key, t->value);
 	if (t->key->type == CONFIG_TEXT && looks_commented(t->value))
-		config_report(t->reports, CONFIG_WARNING, t->file, t->event->line,
-		    "%s.%s: '%.100s': '#' and what follows is part of the value; a comment has a "
-		    "line of its own", t->event->section, t->event->key, t->value);
+		config_report(t->reports, CONFIG_WARNING, t->file, t->event->line, "%s.%s: "
+		    "'%.100s': '#' and the text after it are part of the value; put a comment on a "
+		    "separate line", t->event->section, t->event->key, t->value);
 	(void) snprintf(at, CONFIG_TEXT_MAX, "%s", t->value);
 }
 
@@ -328,8 +328,7 @@ address_set(const struct target *t, void *base)
 		return;
 	}
 	if (is_bind(t->key) && config_address_is_wildcard(address)) {
-		address_refuse(t, base, "an IPv4 or IPv6 address (this one stands for every "
-		    "address of a machine)");
+		address_refuse(t, base, "an IPv4 or IPv6 address (this one is a wildcard)");
 		return;
 	}
 	if (config_address_is_archaic(t->value))

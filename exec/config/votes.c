@@ -157,7 +157,8 @@ witness_check(const struct votes *votes)
 	witness_fault_report(votes);
 	if (s->witness.id != 0 && vq_voter_find(&s->nodes, s->witness_preferred) == nullptr)
 		warn(votes, vq_key_names[VQ_KEY_WITNESS_PREFERRED], "names no node of the node "
-		    "list, so neither half is preferred, and each claims the witness later");
+		    "list, so neither half of a split cluster is preferred, and each waits longer "
+		    "before it claims the witness");
 	for (size_t key = VQ_KEY_WITNESS_PREFERRED; key <= VQ_KEY_WITNESS_TIMEOUT; key++) {
 		if (!votes->keys.has_witness && votes->keys.number[key].is_set)
 			report(votes, CONFIG_NOTE, vq_key_names[key], "has no effect without a "
@@ -175,8 +176,8 @@ device_check(const struct votes *votes)
 		    votes->config->quorum_line, "quorum.device has no effect without a model, such "
 		    "as model: net");
 	else if (s->excludes_device != VQ_KEY_COUNT)
-		warn(votes, vq_key_names[s->excludes_device], "excludes the quorum device, which "
-		    "is therefore not used");
+		warn(votes, vq_key_names[s->excludes_device], "cannot be combined with a quorum "
+		    "device, so the device is not used");
 	else if (votes->keys.has_device && s->file.device_votes == 0)
 		config_report(votes->reports, CONFIG_NOTE, votes->file, votes->config->quorum_line,
 		    "quorum.device.votes is 0, so the quorum device is not used");
@@ -201,8 +202,8 @@ tie_nodes_check(const struct votes *votes)
 	}
 	if (*rest == '\0')
 		return;
-	(void) snprintf(what, sizeof what, "'%.64s' is no node id; allowed: lowest, highest, or "
-	    "node ids with blanks between them", rest);
+	(void) snprintf(what, sizeof what, "'%.64s' is not a node id; allowed: lowest, highest, or "
+	    "node ids separated by spaces", rest);
 	warn(votes, VQ_KEY_TIE_NODES, what);
 }
 
@@ -246,8 +247,8 @@ quorum_check(const struct votes *votes)
 		    list, present);
 		warn(votes, vq_key_names[VQ_KEY_EXPECTED], what);
 	} else if (present < expected && s->wait_for_all) {
-		(void) snprintf(what, sizeof what, "is %" PRIu32 ", but %s only %" PRIu32
-		    ", so wait_for_all waits for ever", expected, list, present);
+		(void) snprintf(what, sizeof what, "is %" PRIu32 ", but %s only %" PRIu32 ", so "
+		    "wait_for_all waits forever", expected, list, present);
 		warn(votes, vq_key_names[VQ_KEY_EXPECTED], what);
 	}
 }
@@ -271,7 +272,7 @@ idle_check(const struct votes *votes)
 		config_report(votes->reports, CONFIG_NOTE, votes->file,
 		    config_key_line(votes->config, "quorum", "auto_tie_breaker"),
 		    "quorum.auto_tie_breaker has no effect: %" PRIu32 " votes are expected, and an "
-		    "odd number has no halves", s->file.expected_votes);
+		    "odd number cannot tie", s->file.expected_votes);
 }
 
 static void
@@ -282,7 +283,7 @@ numbers_check(const struct votes *votes)
 
 	if (s->file.count < s->nodes.count) {
 		(void) snprintf(what, sizeof what, "is %" PRIu32 ", but the nodes of the list have "
-		    "%" PRIu32 " votes: two parts of a divided cluster could have quorum",
+		    "%" PRIu32 " votes: two partitions could have quorum at the same time",
 		    s->least_votes, vq_votes_sum(&s->nodes));
 		warn(votes, vq_key_names[VQ_KEY_EXPECTED], what);
 	}
@@ -308,11 +309,11 @@ config_check_votes(struct config *config, const char *file, const char *text, si
 	if (!vq_settings_make(&votes.keys, &votes.settings)) {
 		/* A node list that was refused has its own error. */
 		if (reports->error_count == 0)
-			config_report(reports, CONFIG_ERROR, file,
-			    config->quorum_line != 0 ? config->quorum_line : config->link[0].line,
-			    "quorum.expected_votes is missing: without a node list it says how "
-			    "many votes there are; to let each part of a divided cluster provide "
-			    "service, write provider: none in the section quorum");
+			config_report(reports, CONFIG_ERROR, file, config->quorum_line != 0
+			    ? config->quorum_line : config->link[0].line, "quorum.expected_votes "
+			    "is missing: without a node list it must give the total number of "
+			    "votes; to let every partition provide service, write provider: none "
+			    "in the section quorum");
 		return;
 	}
 	if (votes.settings.file.device_votes > 0)

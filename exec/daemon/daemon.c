@@ -50,7 +50,7 @@ totem_config_fill(struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
 	totem->ring_seq_floor = d->ring_seq_floor;
 	totem->frame_bytes_max = frame_bytes_max;
 	totem->window_frames_max = config_window_in_use(config);
-	totem->learn_peers = config->node_count == 0 || !config->block_unlisted;
+	totem->learn_peers = config_admits_unlisted(config);
 	totem->timing = config_timing_in_use(config, /* is_patient= */ false);
 	totem->stores_holders = d->config.quorum_provider[0] != '\0';
 	totem->holders = d->promises.has_found ? &d->promises.found.list : nullptr;

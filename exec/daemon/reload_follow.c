@@ -44,6 +44,7 @@ reload_settings_take(struct reload *reload, const struct config *next)
 	timeout_report(&d->config, next);
 	config_change_take(&d->config, next);
 	nodes_change(d, next);
+	shell_nodes_learning_set(d->shell, config_admits_unlisted(&d->config));
 	daemon_links_apply(d);
 	daemon_timing_apply(d);
 	totem_window_set(shell_totem(d->shell), config_window_in_use(next));

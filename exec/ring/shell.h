@@ -118,6 +118,8 @@ void shell_dump(struct shell *shell);
  * -errno. */
 int shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
     const struct shell_plan *plan);
+/* Whether unlisted nodes may join from now on. */
+void shell_nodes_learning_set(struct shell *shell, bool learns);
 /* The same nodes have other paths, because names or the addresses of this machine have changed.  A
  * path that has worked stays in use, until the peer is heard only on another one.  0 or -errno. */
 int shell_nodes_set(struct shell *shell, const struct shell_plan *plan);

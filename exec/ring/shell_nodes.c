@@ -271,6 +271,14 @@ shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
 	return r;
 }
 
+void
+shell_nodes_learning_set(struct shell *shell, bool learns)
+{
+	shell->sweeps |= shell->config.totem.learn_peers && !learns;
+	shell->config.totem.learn_peers = learns;
+	totem_learning_set(shell->totem, shell_now_ns(), learns);
+}
+
 /* --- afterwards ------------------------------------------------------------------------------ */
 
 static bool

@@ -173,7 +173,7 @@ def file_write(path, file):
 
 
 def datagrams(sniffer):
-    """Yields the destination address and port, and the first bytes of each UDP datagram."""
+    """Yields destination address and port, traffic class and first bytes of each UDP datagram."""
     for _ in range(100000):
         try:
             packet, (interface, protocol, *_) = sniffer.recvfrom(256)
@@ -184,7 +184,9 @@ def datagrams(sniffer):
         is_udp = header and packet[kind_at] == socket.IPPROTO_UDP and not is_later_fragment
         if is_udp and interface != "lo":
             yield (ipaddress.ip_address(packet[16:20] if header == 20 else packet[24:40]),
-                   struct.unpack_from("!H", packet, header + 2)[0], packet[header + 8:header + 16])
+                   struct.unpack_from("!H", packet, header + 2)[0],
+                   struct.unpack_from("!H", packet)[0] >> (2 if header == 20 else 6) & 63,
+                   packet[header + 8:header + 16])
 
 
 class Site:
@@ -253,8 +255,9 @@ class Site:
         # Corosync 3 can list a member with which it never synchronises, as with a wrong MTU.
         seen["ring"] = product.is_ours or seen["votes"].get("Nodes", "2") == "2"
         sent = list(datagrams(sniffer))
-        seen["ports"] = sorted({port for _, port, _ in sent if port not in EPHEMERAL_PORTS})
+        seen["ports"] = sorted({port for _, port, *_ in sent if port not in EPHEMERAL_PORTS})
         seen["groups"] = sorted({str(address) for address, *_ in sent if address.is_multicast})
+        seen["class"] = max(dscp for _, _, dscp, _ in sent) if sent else None
         if product.is_ours:
             seen["encrypted"] = all(start[4] == 2 for *_, start in sent)
         else:

@@ -16,7 +16,7 @@ THEIR_LIMIT_S = 12
 OUR_LIMIT_S = 40
 # These tune the ring, and have other defaults here.
 OWN_DEFAULTS = ("window_size", "seqno_unchanged_const")
-WIRE = ("ports", "groups", "encrypted")
+WIRE = ("ports", "groups", "class", "encrypted")
 MEANING = ("silence_ms", "excluded_ms", "nodeids", "quorum", "addresses")
 
 

@@ -7,7 +7,8 @@
  * So totem_reconfigure() only keeps the new list, and the timer NODES does the rest.  A removed
  * member normally leaves by itself.  If it does not, the others give it up after REMOVED_WAIT_NS.
  * By then all members have delivered the message that removes the node, so they agree on the next
- * ring.  When that ring is installed, the node's slot becomes free.
+ * ring.  When that ring is installed, the node's slot becomes free.  An unlisted node leaves in the
+ * same way when the host stops admitting such nodes.
  */
 #include <errno.h>
 
@@ -125,6 +126,7 @@ nodes_mark(struct totem *t)
 
 		if (is_listed(t, peer->node_id)) {
 			peer->configured = true;
+			peer->is_blocked = false;
 			nodebits_remove(&t->removed, slot);
 		} else if (peer->configured) {
 			peer->configured = false;
@@ -134,16 +136,29 @@ nodes_mark(struct totem *t)
 	}
 }
 
+/* A blocked node may still be a voter, so its slot stays until our promise to it has expired. */
+static uint64_t
+kept_until_ns(const struct totem *t, uint32_t slot)
+{
+	return t->peer[slot].is_blocked ? t->promises->entry[slot].until_ns : 0;
+}
+
 static void
 nodes_forget_removed(struct totem *t)
 {
 	uint32_t slot = 1;
 
 	while (slot < t->peer_count) {
-		if (nodebits_has(&t->removed, slot) && !is_in_use(t, slot))
+		const bool has_left = nodebits_has(&t->removed, slot) && !is_in_use(t, slot);
+		const uint64_t until_ns = kept_until_ns(t, slot);
+
+		if (has_left && until_ns <= t->now_ns) {
 			peer_forget(t, slot);	/* another node has this slot now */
-		else
-			slot++;
+			continue;
+		}
+		if (has_left && until_ns < t->timer[TIMER_NODES])
+			t->timer[TIMER_NODES] = until_ns;
+		slot++;
 	}
 }
 
@@ -219,6 +234,8 @@ nodes_adopt(struct totem *t, uint32_t from)
 bool
 nodes_has_gone(const struct totem *t, uint32_t slot, uint64_t incarnation)
 {
+	if (t->peer[slot].is_blocked && !is_in_use(t, slot))
+		return true;
 	return nodebits_has(&t->removed, slot) && (incarnation != t->peer[slot].incarnation
 	    || t->peer[slot].given_up != TOTEM_CAUSE_NONE);
 }
@@ -279,4 +296,30 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 	else
 		t->timer[TIMER_NODES] = t->now_ns;
 	return 0;
+}
+
+void
+totem_learning_set(struct totem *t, uint64_t now_ns, bool learns)
+{
+	if (learns == t->config.learn_peers)
+		return;
+	totem_time_peek(t, now_ns);
+	t->config.learn_peers = learns;
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		struct peer *peer = &t->peer[slot];
+		const bool is_learned = !peer->configured && !nodebits_has(&t->removed, slot);
+
+		cs_assert(!peer->is_blocked || learns);
+		if (peer->is_blocked) {
+			peer->is_blocked = false;
+			nodebits_remove(&t->removed, slot);
+		} else if (is_learned && !learns) {
+			peer->is_blocked = true;
+			peer->removed_ns = t->now_ns;
+			nodebits_add(&t->removed, slot);
+		}
+	}
+	t->timer[TIMER_NODES] = t->now_ns;
+	if (t->state == TOTEM_OPERATIONAL)
+		t->timer[TIMER_BEACON] = t->now_ns;
 }

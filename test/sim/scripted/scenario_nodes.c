@@ -158,6 +158,61 @@ START_TEST(promise_to_a_deleted_node)
 }
 END_TEST
 
+static void
+learning_set(struct sim *sim, uint32_t count, bool learns)
+{
+	for (uint32_t i = 0; i < count; i++) {
+		totem_learning_set(sim->host[i].totem, host_clock(sim, &sim->host[i]), learns);
+		host_follow_up(sim, &sim->host[i]);
+	}
+}
+
+/* The last node is in no list but its own.  The others admit and block it in turn, under load.  In
+ * every other run it is cut off first, and its lease must outlast the block. */
+START_TEST(unlisted_node_is_admitted_and_blocked)
+{
+	const uint32_t nodes = 3 + (uint32_t) _i / 2 % 5, last = nodes - 1;
+	struct sim *sim = world(nodes, 1, 970 + (uint64_t) _i);
+	struct host *first = &sim->host[0], *guest = &sim->host[last];
+
+	act_do(sim, (struct act) { .kind = ACT_REMOVE_NODE, .host = last, .value = 1 });
+	ck_assert(sim_run_until(sim, all_have_the_list, SEC_NS));
+	host_leave(sim, guest);
+	sim_run_for(sim, SEC_NS);
+	host_start(sim, guest, HOST_INTACT);
+	for (uint32_t round = 0; round < 3; round++) {
+		uint64_t lease_ns;
+		size_t rings;
+
+		learning_set(sim, last, true);
+		sim_run_for(sim, 15 * SEC_NS);
+		ck_assert(in_one_ring(sim, 0, nodes));
+		load_all(sim, 20, 1000);
+		sim_run_for(sim, dice(&sim->prng, 0, 10 * MS_NS));
+		rings = rings_of(sim, 0);
+		if (_i % 2 != 0)
+			islands(sim, last);
+		lease_ns = totem_lease_ns(guest->totem, first->node_id);
+		learning_set(sim, last, false);
+		for (uint32_t step = 0; step < 200; step++) {
+			sim_run_for(sim, 10 * MS_NS);
+			if (_i % 2 != 0 && in_one_ring(sim, 0, last)
+			    && host_clock(sim, guest) < lease_ns)
+				ck_assert_uint_gt(totem_promised_ns(first->totem),
+				    host_clock(sim, first));
+		}
+		islands(sim, nodes);
+		sim_run_for(sim, 30 * SEC_NS);
+		ck_assert(in_one_ring(sim, 0, last) && in_one_ring(sim, last, 1));
+		ck_assert_uint_eq(rings_of(sim, 0), rings + 1);
+		ck_assert(!totem_peer(first->totem, guest->node_id).is_known);
+	}
+	act_do(sim, (struct act) { .kind = ACT_ADD_NODE, .host = last, .value = 1 });
+	ck_assert(sim_run_until(sim, sim_settled, 15 * SEC_NS));
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_nodes(void)
 {
@@ -168,5 +223,6 @@ scenario_nodes(void)
 	tcase_add_loop_test(tc, slot_passes_to_another_node, 0, 2);
 	tcase_add_loop_test(tc, thousand_node_ids, 0, 2);
 	tcase_add_loop_test(tc, promise_to_a_deleted_node, 0, 2);
+	tcase_add_loop_test(tc, unlisted_node_is_admitted_and_blocked, 0, 20);
 	return tc;
 }

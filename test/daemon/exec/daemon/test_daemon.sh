@@ -108,7 +108,7 @@ for sample in "$top"/conf/corosync.conf.example*; do
 	# The addresses in the samples belong to other machines.
 	grep -v -e '^corosync: the daemon starts' -e 'would wait on this machine' \
 		-e 'would run alone on this machine' \
-		-e ': frames are encrypted with ' -e 'A node may be silent for' "$dir/out" \
+		-e ': frames are encrypted with ' -e 'The failure timeout is' "$dir/out" \
 		>"$dir/reports"
 	check "no other messages about $sample" test ! -s "$dir/reports"
 done
@@ -116,7 +116,7 @@ check "the default failure timeout" status 0 -t -c "$dir/conf"
 check "the advice on it warns of fencing" said 'shorter .* Pacemaker fences .* for longer[.]$'
 sed 's/version: 2/&\n\tsilence_timeout: 200/' "$dir/conf" >"$dir/sample"
 check "a chosen failure timeout" status 0 -t -c "$dir/sample"
-check "it gets no advice" said 'silent for 200 ms .* excluded after [0-9]* ms[.]$'
+check "it gets no advice" said 'timeout is 200 ms .* excluded after [0-9]* ms[.]$'
 # These files were written for other versions.  Each names its expected messages, and each message
 # must name a line.
 stock_says() {
@@ -128,7 +128,7 @@ stock_says() {
 		}
 	done <"$dir/says"
 	grep -v -e ': nodelist: the daemon would wait on this machine' -e '^corosync: the daemon ' \
-		-e '^corosync: A node may be silent for ' "$dir/out" >"$dir/reports"
+		-e '^corosync: The failure timeout is ' "$dir/out" >"$dir/reports"
 	! grep -v -E '^(note|warning|error): [^ ]*:[0-9]+: ' "$dir/reports"
 }
 for stock in "$top"/test/unit/exec/config/stock/*.conf; do

@@ -161,7 +161,7 @@ START_TEST(unknown_names_get_one_line)
 	expect(CONFIG_WARNING, "t.conf:9: unknown key totem.tokne is ignored; the nearest known one"
 	    " is token");
 	expect(CONFIG_WARNING, "t.conf:10: unknown key totem.ring0_addr is ignored; a key of that"
-	    " name belongs into section nodelist.node");
+	    " name belongs in section nodelist.node");
 	expect(CONFIG_WARNING, "t.conf:11: unknown key totem.qqqqqq is ignored");
 	expect(CONFIG_WARNING, "t.conf:12: unknown section totem.interfaec is ignored; the nearest"
 	    " known one is totem.interface");
@@ -172,7 +172,7 @@ START_TEST(unknown_names_get_one_line)
 	    " nodelist");
 	read_config("totem {\n version: 2\n interface {\n ttl: 1\n}\n" LIST);
 	expect(CONFIG_WARNING, "t.conf:6: unknown section totem.nodelist is ignored; nodelist "
-	    "stands in no other section: a '}' may be missing before it");
+	    "is a top-level section, so a '}' may be missing before it");
 	expect(CONFIG_ERROR, "t.conf:1: section totem has no '}'");
 }
 END_TEST
@@ -184,11 +184,11 @@ START_TEST(keys_given_twice_are_named)
 	    " }\n node {\n ring0_addr: b\n"
 	    " nodeid: 2\n nodeid: 3\n }\n}\nuidgid {\n uid: 12\n uid: 13\n}\n"
 	    "totem {\n bypass_forbidden_groups: a\n bypass_forbidden_groups: b\n}\n");
-	expect(CONFIG_WARNING, "t.conf:4: totem.token is given at line 3 already; this one is"
+	expect(CONFIG_WARNING, "t.conf:4: totem.token is also set at line 3; the later value is"
 	    " used");
-	expect(CONFIG_WARNING, "t.conf:7: totem.token is given at line 4 already");
-	expect(CONFIG_WARNING, "t.conf:17: nodelist.node.nodeid is given at line 16 already");
-	expect(CONFIG_WARNING, "t.conf:26: totem.bypass_forbidden_groups is given at line 25");
+	expect(CONFIG_WARNING, "t.conf:7: totem.token is also set at line 4");
+	expect(CONFIG_WARNING, "t.conf:17: nodelist.node.nodeid is also set at line 16");
+	expect(CONFIG_WARNING, "t.conf:26: totem.bypass_forbidden_groups is also set at line 25");
 	ck_assert_uint_eq(reports.count, 4);
 	ck_assert_uint_eq(config.token_ms, 6000);
 	ck_assert_uint_eq(config.users.count, 2);
@@ -245,7 +245,7 @@ START_TEST(keys_without_effect_are_named)
 	read_config("network {\n version: 2\n token: 5000\n}\nresources {\n system {\n b: 1\n"
 	    " }\n}\ncompatibility: none\n" LIST);
 	expect(CONFIG_NOTE, "section resources.system has no effect");
-	expect(CONFIG_NOTE, "compatibility has no effect: there is one protocol");
+	expect(CONFIG_NOTE, "compatibility has no effect: there is no compatibility mode");
 	ck_assert_uint_eq(config.token_ms, 5000);
 }
 END_TEST
@@ -305,7 +305,7 @@ START_TEST(encryption_is_never_run_in_clear)
 	read_totem("crypto_cipher: aes256\ncrypto_hash: sha256");
 	ck_assert_ptr_null(report_with("without a hash"));
 	read_totem("secauth: off\nkeyfile: /etc/corosync/other");
-	expect(CONFIG_NOTE, "totem.keyfile has no effect: frames are sent in clear");
+	expect(CONFIG_NOTE, "totem.keyfile has no effect: cluster traffic is unencrypted");
 	read_totem("secauth: on\nkey: short\nkeyfile: /etc/corosync/other");
 	expect(CONFIG_NOTE, "totem.key has no effect: the key in totem.keyfile is used");
 	ck_assert_str_eq(config.sealing.key, "");
@@ -327,7 +327,8 @@ START_TEST(choices_and_transports)
 		ck_assert_uint_eq(config.transport, good[i].transport);
 	}
 	read_totem("transport: tcp");
-	expect(CONFIG_ERROR, "t.conf:3: totem.transport: 'tcp' is not allowed; allowed: udpu knet");
+	expect(CONFIG_ERROR, "t.conf:3: totem.transport: 'tcp' is not allowed; allowed: udpu udp "
+	    "iba rdma knet");
 	read_totem("transport: rdma");
 	ck_assert(config.verbs);
 	ck_assert_uint_eq(config.transport, CONFIG_TRANSPORT_UDPU);
@@ -371,8 +372,8 @@ START_TEST(impossible_nodes)
 	expect(CONFIG_ERROR, "is the id of the node at line");
 	expect(CONFIG_WARNING, "node 4 has no usable address");
 	expect(CONFIG_ERROR, "nodeid is missing for 'fd00::1'");
-	expect(CONFIG_WARNING, "nodes on one machine need a port of their own");
-	expect(CONFIG_WARNING, "totem.nodeid: 9 has no effect: it is not in the node list");
+	expect(CONFIG_WARNING, "nodes on one machine need different ports");
+	expect(CONFIG_WARNING, "totem.nodeid: 9 has no effect: the node list sets the ids");
 	read_config("totem {\n version: 2\n}\n");
 	expect(CONFIG_ERROR, "there is no node list");
 	read_config(LIST);
@@ -539,8 +540,9 @@ START_TEST(timing_checked)
 	read_totem("token: 29");
 	expect(CONFIG_ERROR, "The token timeout parameter (29 ms) may not be less than (30 ms).");
 	read_totem("token: 5000\nconsensus: 5500");
-	expect(CONFIG_NOTE, "t.conf:4: totem.consensus has no effect: the failure detector ends"
-	    " waiting; a daemon that waits for it wants at least 1.2 * token (6000 ms), and it is"
+	expect(CONFIG_NOTE, "t.conf:4: totem.consensus has no effect here, because the failure"
+	    " timeout limits a membership change; Corosync 3 needs at least 1.2 * token (6000 ms),"
+	    " and it is"
 	    " 5500 ms");
 	ck_assert_uint_eq(config.timing.consensus_ns, 5500 * MS_NS);
 	read_totem("token: 1000\nconsensus: 40");
@@ -637,7 +639,7 @@ START_TEST(files_and_uidgid)
 	ck_assert_int_eq(file_load(path), 0);
 	ck_assert_uint_eq(config.users.count, 3);
 	ck_assert_uint_eq(config.token_ms, 99);
-	expect(CONFIG_WARNING, "uidgid.d/y:1: section totem belongs into corosync.conf");
+	expect(CONFIG_WARNING, "uidgid.d/y:1: section totem belongs in corosync.conf");
 	expect(CONFIG_NOTE, "uidgid.d/y~: the file is ignored");
 	(void) snprintf(path, sizeof path, "%s/uidgid.d/x", dir);
 	file_write(path, "uidgid {\nuid: no-such-user-here\n}\n");
@@ -742,9 +744,10 @@ START_TEST(subsystems_are_known)
 	read_config("totem {\nversion: 2\n}\n" LIST "logging {\nlogger_subsys {\ndebug: on\n"
 	    "subsys: TOTME\n}\nlogger_subsys {\nsubsys: zzzzzz\n}\n}\n");
 	expect(CONFIG_WARNING, "t.conf:17: logging.logger_subsys.subsys: unknown subsystem 'TOTME'"
-	    " has no effect, unless an engine brings it; the nearest known one is TOTEM");
+	    " has no effect, unless an added service module logs under that name; the nearest "
+	    "known one is TOTEM");
 	expect(CONFIG_WARNING, "t.conf:20: logging.logger_subsys.subsys: unknown subsystem 'zzzzzz'"
-	    " has no effect, unless an engine brings it");
+	    " has no effect, unless an added service module logs under that name");
 	ck_assert_uint_eq(reports.count, 2);
 }
 END_TEST

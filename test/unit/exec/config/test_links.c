@@ -142,7 +142,7 @@ static const struct {
 	{ "", BOTH(1, "10.0.0.1") BOTH(2, "10.1.0.2"), "link 1 of node 1 is unusable: "
 	    "'10.0.0.1' is also the address of node 1 on link 0", 3, false, true },
 	{ "", BOTH(1, "10.1.0.1") BOTH(2, "fd00::2"),
-	    "link 1 of node 2 is unusable: 'fd00::2' is of another family", 3, true, false },
+	    "link 1 of node 2 is unusable: 'fd00::2' is not of the same IP", 3, true, false },
 	{ "ip_version: ipv4", BOTH(1, "fd00::1") BOTH(2, "fd00::2"),
 	    "link 1 of node 1 is unusable: 'fd00::1' is an IPv6 address, but", 1, false, false },
 	{ "transport: udp\n" SECTION("") SECTION("mcastaddr: 10.1.1.1"), TWO_LINKS,
@@ -154,7 +154,7 @@ static const struct {
 	{ SECTION("") SECTION("linknumber: 2"), TWO_LINKS,
 	    "no node has an address on link 2", 3, true, true },
 	{ SECTION("") SECTION("linknumber: 0"), TWO_LINKS,
-	    "link 0 has a section at line 4 already", 3, true, true },
+	    "link 0 already has a section at line 4", 3, true, true },
 	{ "link_mode: fast", TWO_LINKS, "link_mode: 'fast' is not allowed", 3, true, true },
 	{ "rrp_mode: 2", TWO_LINKS, "rrp_mode: '2' is not allowed", 3, true, true },
 	{ "ip_dscp: 64", TWO_LINKS, "ip_dscp: '64' is not allowed", 3, true, true },
@@ -172,7 +172,7 @@ START_TEST(fault_is_a_warning)
 	ck_assert_int_eq(config.nodes[0].address[1][0] != '\0', faults[_i].first_has);
 	ck_assert_int_eq(config.nodes[1].address[1][0] != '\0', faults[_i].second_has);
 	ck_assert_int_eq(config_link_mode(&config), TOTEM_PASSIVE);
-	ck_assert_uint_eq(config.ip_dscp, 0);
+	ck_assert_uint_eq(config.ip_dscp, CONFIG_UNSET);
 }
 END_TEST
 
@@ -204,6 +204,8 @@ START_TEST(sizes_modes_and_classes)
 	static const struct { const char *keys; uint64_t dscp; } classes[] = {
 		{ "ip_dscp: 63", 63 }, { "ip_dscp: 0x2e", 46 }, { "ip_dscp: cs6", 48 },
 		{ "ip_dscp: AF41", 34 }, { "ip_dscp: ef", 46 }, { "ip_dscp: none", 0 },
+		{ "", 4 }, { "transport: knet", 4 }, { "transport: udpu", 0 },
+		{ "transport: iba", 0 },
 	};
 
 	for (int i = 0; i < COUNT(sizes); i++) {
@@ -213,7 +215,7 @@ START_TEST(sizes_modes_and_classes)
 	}
 	for (int i = 0; i < COUNT(classes); i++) {
 		read_sound(classes[i].keys, TWO_LINKS);
-		ck_assert_uint_eq(config.ip_dscp, classes[i].dscp);
+		ck_assert_uint_eq(config_dscp(&config), classes[i].dscp);
 	}
 	read_sound("link_mode: rr\nrrp_mode: active", TWO_LINKS);
 	ck_assert_int_eq(config_link_mode(&config), TOTEM_ROUND_ROBIN);

@@ -94,14 +94,14 @@ START_TEST(syntax_errors_name_the_line)
 		unsigned int line;
 	} bad[] = {
 		{ "a {\nkey: 1\n", "section a has no '}'", 1 },
-		{ "a {\n}\n}\n", "ends no section", 3 },
+		{ "a {\n}\n}\n", "has no matching '{'", 3 },
 		{ "a {\nnonsense\n}\n", "neither", 2 },
 		{ "a {\n} b\n", "neither", 2 },
 		{ "a { b\n}\n", "neither", 1 },
 		{ "a = 1\n", "a colon separates", 1 },
 		{ "a 1\n", "a colon separates", 1 },
 		{ "key\357\274\232 1\n", "'key ...' is neither 'key: value' nor 'section {' nor "
-		    "'}'; its colon is not the one of ASCII", 1 },
+		    "'}'; its colon is not an ASCII character", 1 },
 		{ "a\nb\n{\n}\n", "neither", 1 },
 		{ "a {\n}\nb\n", "neither", 3 },
 		{ "{\n}\n", "has no name", 1 },
