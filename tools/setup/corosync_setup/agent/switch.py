@@ -16,7 +16,7 @@ from .. import Failure
 from ..common.constants import REPLICA_TOOL
 from ..common.programs import command, must
 from ..common.protocol import SILENCE_S
-from ..common.sides import OURS, PACEMAKER, THEIRS, side_of
+from ..common.sides import OURS, PACEMAKER, THEIRS, group_text, side_of
 from ..common.waiting import until
 from . import debs, libraries, obstacles, orphans, remarks, versions
 from .core import Agent, Requests
@@ -94,8 +94,9 @@ def _clients(node: int) -> tuple[list[str], list[str]]:
         if unit := _service_of(pid):
             units.add(unit)
         else:
-            reasons.append(f"The process {pid} ({name!r}) is in the group {group!r}, and no "
-                           "service would start it again with the other library. Stop it first.")
+            reasons.append(f"The process {pid} ({name!r}) is in the process group "
+                           f"{group_text(group)}, and no service would start it again with the "
+                           "other library. Stop it first.")
     users = {*units, *(str(process.unit) for process in libraries.processes() if _is_main(process))}
     reasons += [f"{unit} uses corosync, and is transient, so it cannot be started again once it "
                 "has ended. Stop it first, or give it a unit file."

@@ -10,3 +10,8 @@ PACEMAKER = "pacemaker.service"
 
 def side_of(version: str) -> str:
     return OURS if version.startswith("3.99+") else THEIRS
+
+
+def group_text(name: str) -> str:
+    """The names of Pacemaker's process groups end with a NUL, which corosync-cpgtool prints."""
+    return "'" + name.removesuffix("\\x00") + "'"

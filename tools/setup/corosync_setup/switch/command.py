@@ -14,7 +14,7 @@ from dataclasses import asdict
 
 from .. import Failure, carrier
 from ..common.fencing import TRUE
-from ..common.sides import HOME, OURS, PACEMAKER, THEIRS, TITLES
+from ..common.sides import HOME, OURS, PACEMAKER, THEIRS, TITLES, group_text
 from ..common.waiting import until
 from ..host import Host, Unreachable, call_all
 from ..options import Commands, Options
@@ -110,7 +110,7 @@ class Switch:
         hosts = self.run.step("check the process groups and votes", self.all)
 
         def faults() -> list[str]:
-            found = {f"{self.hosts[node].name} is not in the process group {group!r}."
+            found = {f"{self.hosts[node].name} is not in the process group {group_text(group)}."
                      for seen in call_all(hosts, "switch_groups")
                      for group, node in self.journal.groups
                      if node in self.hosts and [group, node] not in seen}
