@@ -59,6 +59,7 @@ batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len)
 	at = (uint16_t) batch->entry_count++;
 	batch->entry[at] = (struct batch_entry) {
 		.data = data, .len = (uint32_t) len, .next = BATCH_END, .alone = batch->alone,
+		.use = batch->use,
 	};
 	if (queue->head == BATCH_END) {
 		queue->head = at;
@@ -137,6 +138,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 	struct batch_queue *queue = &batch->queue[slot];
 	struct iovec *iov = &batch->iov[*iov_used];
 	uint32_t segment_bytes = batch->entry[queue->head].len, last_bytes, bytes = 0;
+	const enum frame_use use = batch->entry[queue->head].use;
 	const uint32_t bytes_max = net->busy_looks > 0 ? NET_TRAIN_BUSY_BYTES : NET_TRAIN_BYTES_MAX;
 	size_t parts = 0;
 	uint16_t count = 0;
@@ -148,7 +150,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 
 		last_bytes = entry->len;
 		if (count > 0 && (last_bytes > segment_bytes || last_bytes < segment_bytes / 2
-		    || bytes + last_bytes > bytes_max || entry->alone))
+		    || bytes + last_bytes > bytes_max || entry->alone || entry->use != use))
 			break;
 		/* The kernel copies one long part faster than many, and only reads here. */
 		if (count > 0
@@ -167,7 +169,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 		message_set_segment(&batch->message[index], &batch->control[index], segment_bytes);
 	batch->train[index] = (struct batch_train) {
 		.slot = slot, .segment_count = count, .bytes = bytes,
-		.segment_bytes = segment_bytes, .via = via_of(net, slot),
+		.segment_bytes = segment_bytes, .via = via_of(net, slot), .use = use,
 	};
 	*iov_used += count;
 	cs_assert(*iov_used <= batch->entry_count);
@@ -236,12 +238,13 @@ train_refused(int error)
 }
 
 /* NULL: the destination is no peer. */
-static struct net_peer_counts *
-counts_of(struct net *net, uint16_t slot)
+static struct net_traffic *
+counts_of(struct net *net, const struct batch_train *train)
 {
-	if (slot == NET_SLOT_NONE)
+	if (train->slot == NET_SLOT_NONE)
 		return nullptr;
-	return slot == NET_SLOT_GROUP ? &net->group_counts : &net->peers.slot[slot].counts;
+	return train->slot == NET_SLOT_GROUP ? &net->group_counts.of[train->use]
+	    : &net->peers.slot[train->slot].counts.of[train->use];
 }
 
 static void
@@ -249,7 +252,7 @@ messages_count_sent(struct net *net, const struct batch_train *train, size_t cou
 {
 	net->stats.tx_errors_row = 0;
 	for (size_t i = 0; i < count; i++) {
-		struct net_peer_counts *counts = counts_of(net, train[i].slot);
+		struct net_traffic *counts = counts_of(net, &train[i]);
 
 		net->stats.tx_datagrams += train[i].segment_count;
 		net->stats.tx_bytes += train[i].bytes;
@@ -264,7 +267,7 @@ messages_count_sent(struct net *net, const struct batch_train *train, size_t cou
 static void
 message_count_lost(struct net *net, const struct batch_train *train, bool kernel_full)
 {
-	struct net_peer_counts *counts = counts_of(net, train->slot);
+	struct net_traffic *counts = counts_of(net, train);
 
 	if (net->batch.tests_size)
 		return;
@@ -396,7 +399,7 @@ train_send_plain(struct net *net, const struct mmsghdr *message, const struct ba
 		message_init(&batch->plain[i], destination(net, train->slot), &iov[i], 1);
 		batch->plain_train[i] = (struct batch_train) {
 			.slot = train->slot, .segment_count = 1, .bytes = (uint32_t) iov[i].iov_len,
-			.via = train->via,
+			.via = train->via, .use = train->use,
 		};
 	}
 	batch->too_large = false;
@@ -447,7 +450,7 @@ batch_send_via(struct net *net, const struct net_socket *via, const struct net_a
 	struct iovec iov = { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
 	struct batch_train train = {
 		.slot = peers_find_address(&net->peers, to), .segment_count = 1,
-		.bytes = (uint32_t) len, .via = via,
+		.bytes = (uint32_t) len, .via = via, .use = FRAME_PING,
 	};
 	struct mmsghdr message;
 

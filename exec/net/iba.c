@@ -72,8 +72,8 @@ port_send(struct net *net, const struct recipients *to, const uint8_t *data, siz
 	ret_others->count = 0;
 	if (group_reaches(net, to, len)) {
 		routes[count++] = iba->group;
-		net->group_counts.tx_packets++;
-		net->group_counts.tx_bytes += len;
+		net->group_counts.of[net->batch.use].tx_packets++;
+		net->group_counts.of[net->batch.use].tx_bytes += len;
 	} else {
 		for (size_t i = 0; i < to->count; i++) {
 			const struct iba_peer *peer = &iba->peer[to->slot[i]];
@@ -84,8 +84,8 @@ port_send(struct net *net, const struct recipients *to, const uint8_t *data, siz
 				continue;
 			}
 			routes[count++] = peer->route;
-			counts->tx_packets++;
-			counts->tx_bytes += len;
+			counts->of[net->batch.use].tx_packets++;
+			counts->of[net->batch.use].tx_bytes += len;
 		}
 	}
 	iba->module->send(iba->port, routes, count, data, len);

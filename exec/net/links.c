@@ -56,6 +56,8 @@ stats_add(struct net_stats *sum, const struct net_stats *one)
 	sum->rx_bytes += one->rx_bytes;
 	sum->rx_calls += one->rx_calls;
 	sum->rx_gro_trains += one->rx_gro_trains;
+	sum->tx_sealed += one->tx_sealed;
+	sum->rx_opened += one->rx_opened;
 	sum->tx_dropped += one->tx_dropped;
 	sum->tx_errors += one->tx_errors;
 	sum->rx_truncated += one->rx_truncated;

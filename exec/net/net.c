@@ -39,6 +39,12 @@ local_take(struct net *net)
 	return getsockname(net->fd[0], &net->local.sa.any, &len) < 0 ? -errno : 0;
 }
 
+static enum frame_use
+use_is_data(const void *, const uint8_t *, size_t)
+{
+	return FRAME_DATA;
+}
+
 int
 net_new(const struct net_config *config, struct net **ret_net)
 {
@@ -58,6 +64,8 @@ net_new(const struct net_config *config, struct net **ret_net)
 	net->local = config->local;
 	net->dscp = config->dscp;
 	net->now_ns = config->now_ns != nullptr ? config->now_ns : clock_now_ns;
+	net->use_of = config->use_of != nullptr ? config->use_of : use_is_data;
+	net->use_host = config->use_host;
 	net->group = config->multicast;
 	net->frame_bytes_max = config->frame_bytes_max;
 	net->fragment_bytes_max = config->fragment_bytes_max;
@@ -218,6 +226,7 @@ net_reply_via(struct net *net, const struct net_socket *via, const struct net_ad
 void
 net_send(struct net *net, const uint32_t *node_ids, size_t count, const uint8_t *data, size_t len)
 {
+	net->batch.use = net->use_of(net->use_host, data, len);
 	data = seal_frame(net, data, &len);
 	if (data != nullptr)
 		net->transport->send(net, node_ids, count, data, len);
@@ -227,6 +236,7 @@ void
 net_send_as_data(struct net *net, const uint32_t *node_ids, size_t count, const uint8_t *data,
     size_t len)
 {
+	net->batch.use = net->use_of(net->use_host, data, len);
 	data = seal_frame(net, data, &len);
 	if (data != nullptr)
 		net->transport->send_as_data(net, node_ids, count, data, len);
@@ -324,9 +334,11 @@ net_peer_counts(const struct net *net, uint32_t node_id)
 	if (slot == NET_SLOT_NONE)
 		return counts;
 	counts = net->peers.slot[slot].counts;
-	counts.tx_packets += net->group_counts.tx_packets;
-	counts.tx_bytes += net->group_counts.tx_bytes;
-	counts.tx_errors += net->group_counts.tx_errors;
+	for (size_t use = 0; use < FRAME_USE_COUNT; use++) {
+		counts.of[use].tx_packets += net->group_counts.of[use].tx_packets;
+		counts.of[use].tx_bytes += net->group_counts.of[use].tx_bytes;
+		counts.of[use].tx_errors += net->group_counts.of[use].tx_errors;
+	}
 	return counts;
 }
 

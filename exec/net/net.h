@@ -26,6 +26,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include "exec/base/frame_use.h"
 #include "exec/crypto/crypto.h"
 
 #define NET_PEERS_MAX	128u
@@ -88,6 +89,8 @@ struct net_socket {
 	int fd;
 };
 
+typedef enum frame_use (*net_use_fn)(const void *host, const uint8_t *frame, size_t len);
+
 struct net_config {
 	enum net_kind kind;
 	struct net_address local;	/* to bind to, with port (0: any); an interface's address */
@@ -111,6 +114,8 @@ struct net_config {
 	void *notice_host;
 	net_thread_start_fn thread_start;
 	uint64_t (*now_ns)(void);	/* the host's clock; NULL: CLOCK_MONOTONIC */
+	net_use_fn use_of;		/* NULL: all frames count as data */
+	const void *use_host;
 	const struct net_peer *peers;	/* without ourselves; copied */
 	size_t peer_count;
 };
@@ -118,6 +123,7 @@ struct net_config {
 struct net_stats {
 	uint64_t tx_datagrams, tx_bytes, tx_calls, tx_gso_trains;
 	uint64_t rx_datagrams, rx_bytes, rx_calls, rx_gro_trains;
+	uint64_t tx_sealed, rx_opened;	/* frames that were encrypted and decrypted */
 	uint64_t tx_dropped;		/* the kernel would not take them (buffers full) */
 	uint64_t tx_errors;		/* nor take them for another reason, several times */
 	uint64_t tx_errors_row;		/* those since a datagram was last sent */
@@ -135,11 +141,16 @@ struct net_stats {
 	bool gso, gro;			/* the kernel has it, and it is wanted */
 };
 
-/* The traffic with one peer.  A multicast counts for each peer. */
-struct net_peer_counts {
+struct net_traffic {
 	uint64_t tx_packets, tx_bytes;
 	uint64_t tx_errors;		/* the kernel did not take them */
 	uint64_t rx_packets, rx_bytes;
+};
+
+/* The traffic with one peer.  A multicast counts for each peer.  The handshake of the encryption
+ * counts as FRAME_PING, and so does a packet that cannot be decrypted. */
+struct net_peer_counts {
+	struct net_traffic of[FRAME_USE_COUNT];
 	uint64_t rx_errors;		/* they could not be decrypted */
 	uint64_t heard_ns;		/* last good packet, on the host's clock; 0: never */
 };

@@ -77,6 +77,7 @@ struct batch_entry {
 	uint32_t len;
 	uint16_t next;		/* same destination, later; NET_BATCH_MAX: none */
 	bool alone;		/* never in a train */
+	enum frame_use use;
 };
 
 struct batch_queue {
@@ -90,6 +91,7 @@ struct batch_train {
 	uint16_t segment_count;
 	uint32_t bytes;
 	uint32_t segment_bytes;		/* of all frames but the last */
+	enum frame_use use;
 };
 
 struct batch_control {
@@ -113,6 +115,7 @@ struct batch {
 	uint16_t active[NET_SLOTS];		/* slots with entries, in order of the first one */
 	size_t active_count;
 	bool alone;				/* what is added now */
+	enum frame_use use;			/* of what is added now */
 	bool each;				/* that is only for some, so it avoids the group */
 	bool tests_size;			/* the batch has only such a frame */
 	bool too_large;				/* the kernel refused a datagram for its size */
@@ -209,6 +212,8 @@ struct net {
 	uint64_t group_plain_until_ns;
 	struct net_peer_counts group_counts;
 	uint64_t (*now_ns)(void);	/* the host's clock */
+	net_use_fn use_of;
+	const void *use_host;
 	uint64_t received_ns;		/* when the datagrams being handed out were read */
 	struct net_stats stats;
 	struct peers peers;

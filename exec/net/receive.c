@@ -92,17 +92,21 @@ rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, size_t s
 	struct net_peer_counts *counts = slot != NET_SLOT_NONE ? &net->peers.slot[slot].counts
 	    : &unknown;
 
-	counts->rx_bytes += left;
 	do {
-		size_t len = left < segment ? left : segment;
+		const size_t bytes = left < segment ? left : segment;
+		size_t len = bytes;
+		struct net_traffic *traffic;
 		uint8_t *datagram = data;
 		const uint8_t *frame = data;
 
 		data += len;
 		left -= len;
-		counts->rx_packets++;
 		if (net->seal.keys.own != nullptr || net->seal.keys.has_other)
 			frame = seal_open(net, datagram, &len, source, counts);
+		traffic = &counts->of[frame == nullptr ? FRAME_PING
+		    : net->use_of(net->use_host, frame, len)];
+		traffic->rx_packets++;
+		traffic->rx_bytes += bytes;
 		if (frame == nullptr)
 			continue;
 		counts->heard_ns = net->received_ns;

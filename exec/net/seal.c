@@ -72,6 +72,7 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 		net->stats.tx_errors++;
 		return nullptr;
 	}
+	net->stats.tx_sealed++;
 	seal->arena_used += (room + 15) & ~(size_t) 15;
 	return at;
 }
@@ -112,6 +113,7 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 	}
 	counts->rx_errors += strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
 	if (verdict == CRYPTO_OPENED) {
+		net->stats.rx_opened++;
 		*len = opened.len;
 		return opened.len > 0 ? opened.data : nullptr;
 	}

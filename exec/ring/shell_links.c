@@ -56,6 +56,14 @@ links_describe(const struct shell *shell)
 	return links;
 }
 
+static enum frame_use
+use_of(const void *argument, const uint8_t *frame, size_t len)
+{
+	const struct shell_socket *socket = argument;
+
+	return totem_frame_use(socket->shell->totem, socket->link, frame, len);
+}
+
 /* Adds what only the shell knows.  Every link must take the largest frame of the ring. */
 static struct net_config
 config_complete(struct shell *shell, uint32_t link)
@@ -63,6 +71,8 @@ config_complete(struct shell *shell, uint32_t link)
 	struct net_config config = shell->config.link[link].net;
 
 	config.now_ns = shell_now_ns;
+	config.use_of = use_of;
+	config.use_host = &shell->socket[link];
 	config.keys = shell->keys;
 	config.strange = shell_sealing_strange;
 	config.notice = observer_port_notice;

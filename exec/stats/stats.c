@@ -43,6 +43,24 @@ net_count(const void *of, size_t at)
 	    ? 0 : stats_counter_at(links_stats(stats->from.links), at);
 }
 
+static uint64_t
+crypt_count(const void *of, size_t at)
+{
+	return net_count(of, at) - stats_counter_at(&((const struct stats *) of)->net_base, at);
+}
+
+static uint64_t
+crypt_overhead(const void *of, size_t at)
+{
+	return crypt_count(of, at) * NET_SEAL_BYTES;
+}
+
+static uint64_t
+unused_count(const void *, size_t)
+{
+	return 0;
+}
+
 /* Other generations notice a failed member by the loss of the token, and monitoring counts failures
  * by this key. */
 static uint64_t
@@ -70,7 +88,8 @@ bypass_off(const void *of, size_t)
 		[TOTEM_BYPASS_READY] = "",
 		[TOTEM_BYPASS_FEW] = "the ring has fewer than three members",
 		[TOTEM_BYPASS_REFUSED] = "this node does not allow it",
-		[TOTEM_BYPASS_WAITING] = "the ring changes, or another member does not allow it",
+		[TOTEM_BYPASS_WAITING] = "the membership is changing, or another member does not "
+		    "allow it",
 	};
 	const struct stats *stats = of;
 	const struct totem *totem = stats->from.totem;
@@ -93,6 +112,8 @@ struct derived {
 	uint64_t backlog_frames;
 	/* Frames of other nodes that this one has sent again for a third. */
 	uint64_t others_repeated;
+	/* Corosync 3 receives its own multicasts, so these counts include what was sent. */
+	uint64_t data_seen, joins_seen, looks_seen, cancels_seen;
 	uint64_t rotation_ms, rotation_us, token_work_ms, token_timeouts;
 	uint64_t dropped_count, unplanned_exclusions, unplanned_rings;
 	uint64_t window_frames, window_limit, queue_room, queue_used;
@@ -100,6 +121,13 @@ struct derived {
 };
 
 #define COUNT(stats, member)	totem_count(stats, offsetof(struct totem_stats, member))
+
+/* A healthy ring has such frames, because some are sent on all links or more than once. */
+static bool
+is_copy(size_t drop)
+{
+	return drop == TOTEM_DROP_SELF || drop == TOTEM_DROP_STALE || drop == TOTEM_DROP_DUPLICATE;
+}
 
 static uint64_t
 derived_value(const void *of, size_t at)
@@ -110,6 +138,11 @@ derived_value(const void *of, size_t at)
 	struct derived now = {
 		.gather_count = ring->entered[TOTEM_GATHER] - stats->gather_base,
 		.others_repeated = COUNT(of, data_retransmit_tx) - COUNT(of, own_retransmit_tx),
+		.data_seen = COUNT(of, data_rx) + COUNT(of, data_tx),
+		.joins_seen = COUNT(of, join_rx) + COUNT(of, join_tx),
+		.looks_seen = COUNT(of, beacon_rx)
+		    + merge_looks(of, offsetof(struct totem_stats, beacon_tx)),
+		.cancels_seen = COUNT(of, hold_cancel_rx) + COUNT(of, hold_cancel_tx),
 		.rotation_ms = ring->rotation_ns / MS_NS,
 		.rotation_us = ring->rotation_ns / US_NS,
 		.token_timeouts = COUNT(of, token_retransmit_tx) - COUNT(of, token_answer_tx),
@@ -122,7 +155,7 @@ derived_value(const void *of, size_t at)
 
 	now.is_cut_off = now.gather_count > GATHER_COUNT_MAX;
 	for (size_t i = 0; i < TOTEM_DROP_COUNT; i++)
-		now.dropped_count += COUNT(of, dropped[i]);
+		now.dropped_count += is_copy(i) ? 0 : COUNT(of, dropped[i]);
 	if (now.queue_room > 0 && now.queue_room <= TOTEM_APP_QUEUE_BYTES)
 		now.queue_used = TOTEM_APP_QUEUE_BYTES - now.queue_room;
 	if (stats->from.totem != nullptr) {
@@ -201,13 +234,14 @@ static const struct stats_row ring_rows[] = {
 	DERIVED("mcast_retx_others", CS_VALUE_UINT64, others_repeated),
 	TOTEM("mcast_retx_own", own_retransmit_tx),
 	TOTEM("mcast_retx_recovery", recovered_tx),
-	TOTEM("mcast_rx", data_rx),
+	DERIVED("mcast_rx", CS_VALUE_UINT64, data_seen),
+	TOTEM("mcast_rx_others", data_rx),
 	TOTEM("mcast_tx", data_tx),
 	TOTEM("memb_commit_token_rx", commit_rx),
 	TOTEM("memb_commit_token_tx", commit_tx),
-	TOTEM("memb_join_rx", join_rx),
+	DERIVED("memb_join_rx", CS_VALUE_UINT64, joins_seen),
 	TOTEM("memb_join_tx", join_tx),
-	TOTEM("memb_merge_detect_rx", beacon_rx),
+	DERIVED("memb_merge_detect_rx", CS_VALUE_UINT64, looks_seen),
 	{ "memb_merge_detect_tx", CS_VALUE_UINT64, merge_looks,
 	    offsetof(struct totem_stats, beacon_tx) },
 	TOTEM("message_rx", message_rx),
@@ -226,7 +260,7 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("recovery_token_lost", token_lost[TOTEM_RECOVERY]),
 	DERIVED("rx_msg_dropped", CS_VALUE_UINT64, dropped_count),
 	{ "time_since_token_last_received", CS_VALUE_UINT64, token_age_ms, 0 },
-	TOTEM("token_hold_cancel_rx", hold_cancel_rx),
+	DERIVED("token_hold_cancel_rx", CS_VALUE_UINT64, cancels_seen),
 	TOTEM("token_hold_cancel_tx", hold_cancel_tx),
 	DERIVED("token_rotation_us", CS_VALUE_UINT64, rotation_us),
 	DERIVED("unplanned_exclusions", CS_VALUE_UINT64, unplanned_exclusions),
@@ -266,6 +300,23 @@ static const struct stats_row net_rows[] = {
 	NET("tx_datagrams", tx_datagrams),
 	NET("tx_dropped", tx_dropped),
 	NET("tx_errors", tx_errors),
+};
+
+#define CRYPT(name, value, member) \
+	{ name, CS_VALUE_UINT64, value, offsetof(struct net_stats, member) }
+#define UNUSED(name)	{ name, CS_VALUE_UINT64, unused_count, 0 }
+#define UNUSED_TIME(name)	UNUSED(name "_ave"), UNUSED(name "_max"), UNUSED(name "_min")
+
+/* Nothing is compressed, and a clock would cost more than the encryption of a small frame. */
+static const struct stats_row handle_rows[] = {
+	UNUSED_TIME("rx_compress_time"), UNUSED("rx_compressed_original_bytes"),
+	UNUSED("rx_compressed_packets"), UNUSED("rx_compressed_size_bytes"),
+	CRYPT("rx_crypt_packets", crypt_count, rx_opened), UNUSED_TIME("rx_crypt_time"),
+	UNUSED_TIME("tx_compress_time"), UNUSED("tx_compressed_original_bytes"),
+	UNUSED("tx_compressed_packets"), UNUSED("tx_compressed_size_bytes"),
+	CRYPT("tx_crypt_byte_overhead", crypt_overhead, tx_sealed),
+	CRYPT("tx_crypt_packets", crypt_count, tx_sealed), UNUSED_TIME("tx_crypt_time"),
+	UNUSED("tx_uncompressed_packets"),
 };
 
 #define PAUSE(n) \
@@ -375,7 +426,7 @@ stats_new(const struct stats_sources *sources, struct stats **ret_stats)
 		RANGE("stats.srp.", ring_rows), RANGE("runtime.totem.pg.mrp.srp.", ring_rows),
 		RANGE("stats.pg.msg_", queue_rows), RANGE("runtime.totem.pg.msg_", queue_rows),
 		RANGE("stats.net.", net_rows), RANGE("stats.schedmiss.", pause_rows),
-		RANGE("stats.clear.", clear_rows),
+		RANGE("stats.clear.", clear_rows), RANGE("stats.knet.handle.", handle_rows),
 	};
 	struct stats *stats = calloc(1, sizeof *stats);
 	int r = 0;

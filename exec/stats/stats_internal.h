@@ -37,13 +37,16 @@ struct stats_pause {
 	uint64_t late_us;
 };
 
-enum stats_link_count { STATS_TX_PACKETS, STATS_TX_BYTES, STATS_TX_ERRORS, STATS_RX_PACKETS,
-	STATS_RX_BYTES, STATS_UPS, STATS_DOWNS, STATS_LINK_COUNT };
+/* The counters of one link to one node.  All members are of the type uint64_t. */
+struct stats_link_counts {
+	struct net_traffic of[FRAME_USE_COUNT];
+	uint64_t ups, downs;
+};
 
 struct stats_node {
 	uint32_t node_id;		/* 0: a free place */
 	uint32_t joins, leaves;		/* of the ring */
-	uint64_t base[TOTEM_LINKS_MAX][STATS_LINK_COUNT];	/* when they were last cleared */
+	struct stats_link_counts base[TOTEM_LINKS_MAX];	/* when they were last cleared */
 };
 
 /* The nodes and links that have keys. */
@@ -62,6 +65,7 @@ struct stats {
 	uint64_t failures;		/* rings that a failed member has ended */
 	uint64_t unplanned_exclusions, unplanned_rings;
 	struct latency latency_base;
+	struct net_stats net_base;
 	uint64_t closed_base;
 	struct stats_pause pauses[STATS_PAUSES_MAX];	/* the newest one first */
 	size_t pause_count;

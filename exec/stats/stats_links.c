@@ -25,20 +25,26 @@ struct link {
 	uint64_t connected, tx_connected, rx_connected, enabled, in_use, loss_permille, mtu;
 	uint64_t latency_ave_us, latency_max_us, latency_min_us, latency_samples, silence_max_us;
 	uint64_t bridge, sick;
-	uint64_t count[STATS_LINK_COUNT];
-	uint64_t none;			/* for packets that only the 3.x generation has */
+	struct stats_link_counts count;
+	struct net_traffic total;
+	uint64_t retries;		/* always 0: a packet counts once, as sent or as an error */
 };
 
 #define ROW(name, bits, member) \
 	{ name, CS_VALUE_UINT##bits, stats_counter_at, offsetof(struct link, member) }
-#define ABSENT_RX(kind)	ROW("rx_" kind "_bytes", 64, none), ROW("rx_" kind "_packets", 64, none)
-#define ABSENT_TX(kind)	ROW("tx_" kind "_bytes", 64, none), ROW("tx_" kind "_errors", 32, none), \
-	ROW("tx_" kind "_packets", 64, none), ROW("tx_" kind "_retries", 32, none)
+#define RX(name, use) \
+	ROW("rx_" name "_bytes", 64, count.of[use].rx_bytes), \
+	ROW("rx_" name "_packets", 64, count.of[use].rx_packets)
+#define TX(name, use) \
+	ROW("tx_" name "_bytes", 64, count.of[use].tx_bytes), \
+	ROW("tx_" name "_errors", 32, count.of[use].tx_errors), \
+	ROW("tx_" name "_packets", 64, count.of[use].tx_packets), \
+	ROW("tx_" name "_retries", 32, retries)
 
 static const struct stats_row rows[] = {
 	ROW("bridge", 32, bridge),
 	ROW("connected", 8, connected),
-	ROW("down_count", 32, count[STATS_DOWNS]),
+	ROW("down_count", 32, count.downs),
 	ROW("enabled", 8, enabled),
 	ROW("in_use", 8, in_use),
 	ROW("latency_ave", 32, latency_ave_us),
@@ -48,24 +54,20 @@ static const struct stats_row rows[] = {
 	ROW("loss_permille", 32, loss_permille),
 	ROW("mtu", 32, mtu),
 	ROW("rx_connected", 8, rx_connected),
-	ROW("rx_data_bytes", 64, count[STATS_RX_BYTES]),
-	ROW("rx_data_packets", 64, count[STATS_RX_PACKETS]),
-	ABSENT_RX("ping"), ABSENT_RX("pmtu"), ABSENT_RX("pong"),
-	ROW("rx_total_bytes", 64, count[STATS_RX_BYTES]),
-	ROW("rx_total_packets", 64, count[STATS_RX_PACKETS]),
-	ROW("rx_total_retries", 64, none),
+	RX("data", FRAME_DATA), RX("ping", FRAME_PING), RX("pmtu", FRAME_PMTU),
+	RX("pong", FRAME_PONG),
+	ROW("rx_total_bytes", 64, total.rx_bytes),
+	ROW("rx_total_packets", 64, total.rx_packets),
+	ROW("rx_total_retries", 64, retries),
 	ROW("sick", 8, sick),
 	ROW("silence_max", 64, silence_max_us),
 	ROW("tx_connected", 8, tx_connected),
-	ROW("tx_data_bytes", 64, count[STATS_TX_BYTES]),
-	ROW("tx_data_errors", 32, count[STATS_TX_ERRORS]),
-	ROW("tx_data_packets", 64, count[STATS_TX_PACKETS]),
-	ROW("tx_data_retries", 32, none),
-	ABSENT_TX("ping"), ABSENT_TX("pmtu"), ABSENT_TX("pong"),
-	ROW("tx_total_bytes", 64, count[STATS_TX_BYTES]),
-	ROW("tx_total_errors", 64, count[STATS_TX_ERRORS]),
-	ROW("tx_total_packets", 64, count[STATS_TX_PACKETS]),
-	ROW("up_count", 32, count[STATS_UPS]),
+	TX("data", FRAME_DATA), TX("ping", FRAME_PING), TX("pmtu", FRAME_PMTU),
+	TX("pong", FRAME_PONG),
+	ROW("tx_total_bytes", 64, total.tx_bytes),
+	ROW("tx_total_errors", 64, total.tx_errors),
+	ROW("tx_total_packets", 64, total.tx_packets),
+	ROW("up_count", 32, count.ups),
 };
 #define ROWS	(sizeof rows / sizeof rows[0])
 
@@ -96,22 +98,45 @@ stats_link_changed(struct stats *stats, uint32_t node_id, bool up)
 }
 
 /* Gets the counters as they would be if nobody had cleared them. */
-static void
-counts_get(const struct stats *stats, struct place place, const struct totem_path *path,
-    uint64_t count[STATS_LINK_COUNT])
+static struct stats_link_counts
+counts_get(const struct stats *stats, struct place place, const struct totem_path *path)
 {
 	const struct net *net = links_net(stats->from.links, place.link);
-	struct net_peer_counts counts = { .tx_packets = 0 };
+	const struct net_peer_counts peer = net != nullptr ? net_peer_counts(net, place.node_id)
+	    : (struct net_peer_counts) {};
+	struct stats_link_counts count = { .ups = path->up_count, .downs = path->down_count };
 
-	if (net != nullptr)
-		counts = net_peer_counts(net, place.node_id);
-	count[STATS_TX_PACKETS] = counts.tx_packets;
-	count[STATS_TX_BYTES] = counts.tx_bytes;
-	count[STATS_TX_ERRORS] = counts.tx_errors;
-	count[STATS_RX_PACKETS] = counts.rx_packets;
-	count[STATS_RX_BYTES] = counts.rx_bytes;
-	count[STATS_UPS] = path->up_count;
-	count[STATS_DOWNS] = path->down_count;
+	memcpy(count.of, peer.of, sizeof count.of);
+	return count;
+}
+
+static void
+counts_subtract(struct stats_link_counts *count, struct stats_link_counts *base)
+{
+	for (size_t at = 0; at < sizeof *count; at += sizeof(uint64_t)) {
+		uint64_t value = stats_counter_at(count, at);
+
+		/* The link or the node was removed, and has returned. */
+		if (value < stats_counter_at(base, at))
+			memset((uint8_t *) base + at, 0, sizeof value);
+		value -= stats_counter_at(base, at);
+		memcpy((uint8_t *) count + at, &value, sizeof value);
+	}
+}
+
+static struct net_traffic
+traffic_sum(const struct net_traffic of[FRAME_USE_COUNT])
+{
+	struct net_traffic sum = {};
+
+	for (size_t use = 0; use < FRAME_USE_COUNT; use++) {
+		sum.tx_packets += of[use].tx_packets;
+		sum.tx_bytes += of[use].tx_bytes;
+		sum.tx_errors += of[use].tx_errors;
+		sum.rx_packets += of[use].rx_packets;
+		sum.rx_bytes += of[use].rx_bytes;
+	}
+	return sum;
 }
 
 void
@@ -122,6 +147,7 @@ stats_links_clear(struct stats *stats)
 	memset(stats->nodes, 0, sizeof stats->nodes);
 	if (stats->from.totem == nullptr)
 		return;
+	stats->net_base = *links_stats(stats->from.links);
 	totem_round_trips_clear(stats->from.totem);
 	for (size_t i = 0; stats->from.node(stats->from.host, i, &place.node_id) == 0; i++) {
 		struct stats_node *node = node_entry(stats, place.node_id);
@@ -131,7 +157,7 @@ stats_links_clear(struct stats *stats)
 			const struct totem_path path = totem_path(stats->from.totem, place.node_id,
 			    place.link);
 
-			counts_get(stats, place, &path, node->base[place.link]);
+			node->base[place.link] = counts_get(stats, place, &path);
 		}
 	}
 }
@@ -151,18 +177,13 @@ measures_fill(struct stats *stats, struct place place, struct link *link)
 	link->silence_max_us = peer.round_trips.silence_most_ns / 1000;
 	link->bridge = peer.bridge;
 	link->sick = peer.health.verdict;
-	counts_get(stats, place, &path, link->count);
-	if (node == nullptr)
-		return;
-	for (size_t i = 0; i < STATS_LINK_COUNT; i++) {
-		uint64_t *base = &node->base[place.link][i];
-
-		if (link->count[i] < *base)
-			*base = 0;	/* the link or node was removed, and has returned */
-		link->count[i] -= *base;
+	link->count = counts_get(stats, place, &path);
+	if (node != nullptr) {
+		counts_subtract(&link->count, &node->base[place.link]);
+		link->count.ups += node->joins;
+		link->count.downs += node->leaves;
 	}
-	link->count[STATS_UPS] += node->joins;
-	link->count[STATS_DOWNS] += node->leaves;
+	link->total = traffic_sum(link->count.of);
 }
 
 static struct cs_value
@@ -353,5 +374,5 @@ stats_links_provide(struct stats *stats)
 	    .next = link_next };
 
 	stats->link_owner.instance = stats;
-	return kv_provide(stats->from.store, &stats->link_owner, "stats.knet.", &provider);
+	return kv_provide(stats->from.store, &stats->link_owner, PREFIX, &provider);
 }

@@ -13,7 +13,8 @@ const struct count_info count_info[COUNT_COUNT] = {
 	[COUNT_DELIVERED] = { "stats.srp.message_rx", "messages_total", RECEIVED, 0, nullptr },
 	[COUNT_FRAMES_SENT] = { "stats.srp.mcast_tx", "frames_total", SENT, 0,
 	    "Data packets of the ring protocol." },
-	[COUNT_FRAMES_RECEIVED] = { "stats.srp.mcast_rx", "frames_total", RECEIVED, 0, nullptr },
+	[COUNT_FRAMES_RECEIVED] = { "stats.srp.mcast_rx_others", "frames_total", RECEIVED, 0,
+	    nullptr },
 	[COUNT_REPEATED_OWN] = { "stats.srp.mcast_retx_own", "frames_repeated_total",
 	    "cause=\"own\"", 0, "Data packets that this node retransmitted: its own, those of "
 	    "other nodes, and those of the previous membership." },

@@ -159,7 +159,7 @@ START_TEST(large_frames_are_not_fragmented)
 	ck_assert_uint_eq(tx->tx_errors + tx->tx_gso_trains, 0);
 	ck_assert_uint_eq(arriving(a, b, 1601, false), 0);
 	ck_assert_uint_eq(tx->tx_errors, 10);
-	ck_assert_uint_eq(net_peer_counts(a->net, 2).tx_errors, 10);
+	ck_assert_uint_eq(net_peer_counts(a->net, 2).of[FRAME_DATA].tx_errors, 10);
 	/* The refused trains have not switched offload off. */
 	ck_assert_uint_eq(arriving(a, b, fitting_bytes, false), 10);
 	ck_assert_uint_eq(tx->tx_gso_trains, tx->gso);

@@ -198,6 +198,7 @@ stats_of(uint32_t id, uint32_t link)
 START_TEST(frames_take_their_links)
 {
 	struct net_peer_counts counts;
+	const struct net_traffic *data = &counts.of[FRAME_DATA];
 	uint64_t start_ns = test_now_ns();
 
 	if (_i == 1 && !test_have_ipv6()) {
@@ -221,9 +222,9 @@ START_TEST(frames_take_their_links)
 	ck_assert_uint_eq(links_stats(node[1].links)->tx_datagrams, 11);
 
 	counts = net_peer_counts(links_net(node[1].links, 0), 3);
-	ck_assert(counts.tx_packets == 3 && counts.tx_bytes == 3000 && counts.heard_ns == 0);
+	ck_assert(data->tx_packets == 3 && data->tx_bytes == 3000 && counts.heard_ns == 0);
 	counts = net_peer_counts(links_net(node[2].links, 1), 1);
-	ck_assert(counts.rx_packets == 2 && counts.rx_bytes == 2000 && counts.tx_packets == 0);
+	ck_assert(data->rx_packets == 2 && data->rx_bytes == 2000 && data->tx_packets == 0);
 	ck_assert(counts.heard_ns > start_ns && counts.heard_ns < test_now_ns());
 	nodes_free();
 }
@@ -246,7 +247,8 @@ START_TEST(group_gets_only_frames_for_all)
 	send_from_1((struct links_frame) { .to_count = 3, .routes = (uint8_t[]) { 3, 3, 1 } });
 	ck_assert_str_eq(arrived(), "11 11 10");
 	ck_assert_uint_eq(stats_of(2, 0)->rx_group, 1);
-	ck_assert_uint_eq(net_peer_counts(links_net(node[1].links, 0), 4).tx_packets, 1);
+	ck_assert_uint_eq(net_peer_counts(links_net(node[1].links, 0), 4).of[FRAME_DATA].tx_packets,
+	    1);
 	nodes_free();
 }
 END_TEST
@@ -366,7 +368,7 @@ START_TEST(dead_link_makes_no_flush_wait)
 	ck_assert_uint_eq(calls_for(0, control), 20);
 	ck_assert_uint_eq(calls_for(0, again), 20);
 	ck_assert_str_eq(arrived(), "0100 00 00");
-	ck_assert_uint_eq(net_peer_counts(links_net(node[1].links, 0), 2).tx_errors,
+	ck_assert_uint_eq(net_peer_counts(links_net(node[1].links, 0), 2).of[FRAME_DATA].tx_errors,
 	    stats_of(1, 0)->tx_dropped);
 	nodes_free();
 }
