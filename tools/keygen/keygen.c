@@ -26,18 +26,20 @@
 static struct {
 	const char *file, *source;	/* NULL: the kernel's random numbers */
 	size_t bytes;
+	bool force;			/* an existing key is not kept */
 	bool replaces;			/* the file has a key already */
 } options = { .file = KEY_FILE, .bytes = BYTES_DEFAULT };
 
 static void
 usage(FILE *to)
 {
-	fprintf(to, "usage: " PROGRAM " [-k FILE] [-s BYTES] [-r SOURCE] [-l] [-h]\n"
+	fprintf(to, "usage: " PROGRAM " [-k FILE] [-s BYTES] [-r SOURCE] [--force]\n"
 	    "Generates the secret key that encrypts the traffic between the nodes of a cluster.\n"
 	    "  -k, --key-file FILE       write this file; default: " KEY_FILE "\n"
 	    "  -s, --size BYTES          the size, from %u to %u; default: %u\n"
 	    "  -r, --random-file SOURCE  read the random data from this file or device\n"
 	    "  -l, --less-secure         accepted for compatibility, without effect\n"
+	    "      --force               do not keep an existing key as FILE.old\n"
 	    "  -h, --help                print this and exit\n", BYTES_MIN, BYTES_MAX,
 	    BYTES_DEFAULT);
 }
@@ -108,6 +110,26 @@ content_write(int fd, const uint8_t *key)
 	return fchmod(fd, S_IRUSR) < 0 || fsync(fd) < 0 ? -1 : 0;
 }
 
+/* The file may have the only copy of the key that the cluster uses. */
+static int
+old_keep(void)
+{
+	char old[PATH_MAX];
+
+	if (!options.replaces || options.force)
+		return 0;
+	if (snprintf(old, sizeof old, "%s.old", options.file) >= (int) sizeof old)
+		return fail(options.file, strerror(ENAMETOOLONG));
+	if ((unlink(old) < 0 && errno != ENOENT) || link(options.file, old) < 0) {
+		fprintf(stderr, PROGRAM ": the previous key cannot be kept as %s: %s; --force "
+		    "discards it\n", old, strerror(errno));
+		return -1;
+	}
+	fprintf(stderr, PROGRAM ": the previous key is kept as %s; all nodes need the new one\n",
+	    old);
+	return 0;
+}
+
 static int
 key_write(const uint8_t *key)
 {
@@ -156,7 +178,7 @@ options_parse(int argc, char **argv)
 		{ "size", required_argument, nullptr, 's' },
 		{ "random-file", required_argument, nullptr, 'r' },
 		{ "less-secure", no_argument, nullptr, 'l' },
-		{ "force", no_argument, nullptr, 'l' }, { "help", no_argument, nullptr, 'h' },
+		{ "force", no_argument, nullptr, 'f' }, { "help", no_argument, nullptr, 'h' },
 		{ nullptr, 0, nullptr, 0 },
 	};
 	int option;
@@ -171,6 +193,7 @@ options_parse(int argc, char **argv)
 		case 'r':
 		case 'm': options.source = optarg; break;
 		case 'l': break;
+		case 'f': options.force = true; break;
 		case 'h': usage(stdout); return 1;
 		default: usage(stderr); return -1;	/* tidy: open set: getopt's characters */
 		}
@@ -199,10 +222,7 @@ main(int argc, char **argv)
 	if (source_read(key) < 0)
 		return EXIT_FAILURE;
 	printf("Writing corosync key to %s.\n", options.file);
-	r = key_write(key);
+	r = old_keep() < 0 ? -1 : key_write(key);
 	explicit_bzero(key, sizeof key);
-	if (r == 0 && options.replaces)
-		fprintf(stderr, PROGRAM ": the previous key was replaced; all nodes need the new "
-		    "one\n");
 	return r < 0 ? EXIT_NO_FILE : EXIT_SUCCESS;
 }

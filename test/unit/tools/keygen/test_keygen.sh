@@ -20,13 +20,16 @@ check "only its owner reads it" test "$(stat -c %a "$key")" = 400
 check "known words" grep -q "^Writing corosync key to $key.$" "$dir/out"
 cp "$key" "$dir/first"
 check "a second call replaces it" says --less-secure --key-file="$key"
-check "and says so" grep -q "the previous key was replaced" "$dir/out"
+check "and says so" grep -q "the previous key is kept as $key.old" "$dir/out"
+check "the first one is kept" cmp -s "$key.old" "$dir/first"
+check "only its owner reads that one" test "$(stat -c %a "$key.old")" = 400
+rm -f "$key.old"
 check "by another one" test "$(cmp -s "$key" "$dir/first"; echo $?)" = 1
-check "another size" says -s 1024 -k "$key"
+check "another size" says --force -s 1024 -k "$key"
 check "it has that size" test "$(wc -c <"$key")" = 1024
 check "too small" refuses -s 64 -k "$key"
 check "no size" refuses -s x -k "$key"
-check "a source" says -r /dev/urandom -k "$key"
+check "a source" says --force -r /dev/urandom -k "$key"
 check "a source that ends" refuses -r /dev/null -k "$key"
 check "the key is still whole" test "$(wc -c <"$key")" = 256
 ln -s authkey "$dir/link"
