@@ -30,7 +30,7 @@ static const struct cs_record_site sites[] = {
 	SITE("slowed"), SITE("bypassed"), SITE("sick"), SITE("sick_ended"), SITE("bridged"),
 	SITE("direct"), SITE("apart"), SITE("quiet"), SITE("last_heard"), SITE("heard_again"),
 	SITE("pause_cause"), SITE("watchdog"), SITE("result"), SITE("crash"), SITE("saved"),
-	SITE("excluded"), SITE("refused"), SITE("stalled"),
+	SITE("excluded"), SITE("refused"), SITE("removed"), SITE("uptime"), SITE("stalled"),
 };
 #define LINE(text) "IPC\0\0\0" text
 static const char texts[][72] = { "1 2 3", "1 2", "1", "2", "2 3", "3", "0 4294967296 7",

@@ -52,6 +52,20 @@ say_stop(struct words *w, const struct life *life)
 	say(w, status != 0 ? ", with exit status $u." : ".", status);
 }
 
+/* The rule "removal" applies to a member that does not leave by itself. */
+static void
+say_removal(struct words *w)
+{
+	bool has_stopped = true;
+
+	FACTS_EACH(fact, w->story)
+		if (fact->kind == FACT_EXCLUDED && fact->incident == w->one)
+			has_stopped &= !has_rule(fact, "removal");
+	say(w, "$N was removed from the cluster: a reload deleted it from the node list");
+	say(w, has_stopped || w->one->life != nullptr ? ", and its daemon stopped cleanly."
+	    : ". Its daemon did not leave by itself, and may still be running.");
+}
+
 /* Only the other nodes have a record of this end. */
 static void
 say_noticed_end(struct words *w)
@@ -74,8 +88,7 @@ say_end(struct words *w)
 	const struct life *life = one->life;
 
 	if (one->occasion == OCCASION_REMOVAL) {
-		say(w, "$N was removed from the cluster: a reload deleted it from the node list, "
-		    "and its daemon stopped cleanly.");
+		say_removal(w);
 	} else if (one->occasion == OCCASION_REBOOT) {
 		say(w, "$N was rebooted: its daemon stopped cleanly, and started again after a new "
 		    "boot of the machine.");
@@ -88,7 +101,7 @@ say_end(struct words *w)
 		    life->next == nullptr && one->back_at == 0 ? "has not run since"
 		    : "did not run until its next start");
 	} else if (strcmp(life->result, "oom-kill") == 0) {
-		say(w, "The daemon of $N was killed because the machine ran out of memory.");
+		say(w, "The daemon of $N was killed by the out-of-memory killer.");
 	} else if (life->partial) {
 		say(w, one->cause == CAUSE_STOP ? "$N stopped cleanly."
 		    : "The daemon of $N crashed or was killed.");
