@@ -203,7 +203,8 @@ START_TEST(records_name_each_number_of_the_core)
 {
 	static const struct { enum record_site site; unsigned int count; } lists[] = {
 		{ SITE_CAUSE, TOTEM_CAUSE_COUNT }, { SITE_RING_STATE, TOTEM_STATE_COUNT },
-		{ SITE_DROP, TOTEM_DROP_COUNT },
+		{ SITE_DROP, TOTEM_DROP_COUNT }, { SITE_CAUSE_WORDS, TOTEM_CAUSE_COUNT },
+		{ SITE_DROP_WORDS, TOTEM_DROP_COUNT },
 	};
 	unsigned int count = 1;
 
@@ -567,7 +568,7 @@ main(void)
 	tcase_add_test(tc, memberships_are_logged);
 	tcase_add_test(tc, a_node_that_is_heard_is_not_called_silent);
 	tcase_add_loop_test(tc, a_node_that_is_not_heard_is_called_silent, 0, 2);
-	tcase_add_loop_test(tc, records_name_each_number_of_the_core, 0, 3);
+	tcase_add_loop_test(tc, records_name_each_number_of_the_core, 0, 5);
 	tcase_add_test(tc, each_exclusion_is_logged_with_its_rule);
 	tcase_add_test(tc, refusals_are_logged_once_a_minute);
 	tcase_add_test(tc, names_stand_beside_ids);
