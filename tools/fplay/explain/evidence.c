@@ -32,6 +32,20 @@ story_life(const struct story *story, unsigned int node, int64_t from, int64_t t
 	return nullptr;
 }
 
+const struct fact *
+story_last_ring(const struct story *story, const struct life *life, int64_t own)
+{
+	const struct fact *last = nullptr;
+
+	FACTS_EACH(ring, story) {
+		if (ring->kind != FACT_RING || ring->life != life || ring->own > own)
+			continue;
+		if (last == nullptr || ring->own >= last->own)
+			last = ring;
+	}
+	return last;
+}
+
 /* --- what the daemons know themselves -------------------------------------------------------- */
 
 /* A lasting fault ends with the daemon at either end. */

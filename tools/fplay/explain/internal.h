@@ -84,6 +84,8 @@ bool story_vote_dropped(const struct story *story, const struct incident *one);
 /* The life of that node whose record covers this time, or NULL. */
 const struct life *story_life(const struct story *story, unsigned int node, int64_t from,
     int64_t to);
+/* The last ring of a life until this time of its own clock, or NULL. */
+const struct fact *story_last_ring(const struct story *story, const struct life *life, int64_t own);
 struct incident *incident_add(struct story *story, enum cause cause, int64_t from, int64_t to,
     unsigned int node);
 

@@ -13,6 +13,10 @@
 static struct incident *
 stop_find(const struct story *story, const struct fact *removal)
 {
+	const struct fact *ring = story_last_ring(story, removal->life, removal->own);
+
+	if (ring == nullptr || !nodes_has(&ring->change->after, removal->peer))
+		return nullptr;
 	INCIDENTS_EACH(one, story) {
 		if (one->cause != CAUSE_STOP || !nodes_has(&one->nodes, removal->peer))
 			continue;

@@ -9,19 +9,6 @@
 
 #define BOOTS_NS	(900000 * MS)	/* machines boot within this time when power returns */
 
-/* The last ring of a run, or NULL. */
-static const struct fact *
-last_ring(const struct story *story, const struct life *life)
-{
-	const struct fact *last = nullptr;
-
-	FACTS_EACH(ring, story)
-		if (ring->kind == FACT_RING && ring->life == life
-		    && (last == nullptr || ring->own > last->own))
-			last = ring;
-	return last;
-}
-
 static bool
 is_same_outage(const struct story *story, const struct incident *one, const struct incident *other)
 {
@@ -29,8 +16,8 @@ is_same_outage(const struct story *story, const struct incident *one, const stru
 
 	if (other->occasion != OCCASION_POWER)
 		return false;
-	ring = last_ring(story, one->life);
-	its_ring = last_ring(story, other->life);
+	ring = story_last_ring(story, one->life, INT64_MAX);
+	its_ring = story_last_ring(story, other->life, INT64_MAX);
 	if (ring == nullptr || its_ring == nullptr)
 		return false;
 	return ring->value == its_ring->value && ring->peer == its_ring->peer
@@ -86,7 +73,7 @@ start_seen(const struct story *story, const struct life *life, unsigned int peer
 static struct others
 others_find(const struct story *story, const struct incident *one)
 {
-	const struct fact *ring = last_ring(story, one->life);
+	const struct fact *ring = story_last_ring(story, one->life, INT64_MAX);
 	struct others others = {};
 
 	if (ring == nullptr)
