@@ -452,7 +452,7 @@ class Waits(Case):
         self.waits(5, self.WELL, {0: {"resources": PENDING}, 5: ended}, is_whole=False)
         run = Run(False)
         run.managers.add(self.members[1])
-        with self.assertRaisesRegex(Failure, "Pacemaker has ended on n1"):
+        with self.assertRaisesRegex(Failure, "Pacemaker has exited on n1"):
             Workload(self.members).recovery_await(run, self.members, False)
 
     def test_a_slow_stop_names_the_node_and_the_resource(self) -> None:

@@ -145,7 +145,7 @@ def _controllers(hosts: list[Host], needed: Collection[Host]) -> dict[Host, str]
     units = _states(hosts)
     if ended := [host for host in hosts if host in needed and units[host] in ENDED]:
         raise Failure("\n".join(filter(None, map(start_obstacle, ended)))
-                      or f"Pacemaker has ended on {names(ended)}. 'journalctl -u pacemaker' there "
+                      or f"Pacemaker has exited on {names(ended)}. 'journalctl -u pacemaker' there "
                       "shows the reason.")
     if not any(state in RUNNING for state in units.values()):
         return {}
@@ -277,15 +277,15 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
         for host in knowing:
             if name := _cib_call(run, host, "pacemaker_known", node.id):
                 _cib_call(run, host, "pacemaker_forget", node.id, name)
-                found.append(f"{host.name} still lists it.")
+                found.append(f"Pacemaker on {host.name} still lists that node.")
         return found
 
     managers = running(hosts)
     line = shlex.join(forgetting(bool(managers), node.id, node.names[0]))
     is_alone = len(managers) < 2
     try:
-        until(NOTICE_S if is_alone else PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}",
-              faults)
+        until(NOTICE_S if is_alone else PATIENCE_S,
+              f"{node.names[0]} could not be removed from Pacemaker", faults)
     except Failure:
         if not is_alone or not running(knowing):
             raise
