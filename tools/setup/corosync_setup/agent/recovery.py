@@ -84,10 +84,15 @@ def _idle(status: Status) -> dict[str, str]:
 
 
 def _lost(now: Status, after: Status) -> dict[str, str]:
-    """An unmanaged resource is a fault already, and so is one that lacks its role now."""
-    before, services = _idle(now), _services(now)
+    """An unmanaged resource is a fault already, and so is one that lacks its role now.
+
+    A clone is still managed on the nodes that are not in maintenance.
+    """
+    before = _idle(now)
+    managed = {name for name, each in _services(now).items()
+               if each.is_managed or set() < now.maintained & {*each.running} < {*each.running}}
     return {name: role for name, role in _idle(after).items()
-            if name in services and services[name].is_managed and before.get(name) != role}
+            if name in managed and before.get(name) != role}
 
 
 def _cause(now: Status, name: str, nodes: set[str], advice: str) -> str:

@@ -13,7 +13,7 @@ from .. import Failure
 from ..common import delays
 from ..common.words import either, some
 from ..denial import denial_find
-from ..findings import Findings
+from ..findings import TOO_SLOW, Findings
 from ..options import Commands, Options
 from ..run import Run, reason, say
 from . import failover_screen
@@ -72,7 +72,8 @@ def _report(options: Options) -> Report:
     if not census.local.answers:
         denial = denial_find(census.local.error)
         raise Failure(f"This machine cannot be asked: {census.local.error}"
-                      + (f". {denial.remedy}" if denial else ""))
+                      + (f". {denial.remedy}" if denial else "")
+                      + f" {MORE_TIME}" * (census.local.error == TOO_SLOW))
     if not census.nodes:
         raise Failure(_why_no_nodes(census.local))
     if census.local.file and census.local.file.is_example:

@@ -167,7 +167,8 @@ class Verdict:
         found, name = self.found[number], self.names[number]
         is_member = number in self.view.members
         if not found.answers and is_member:
-            self.gaps.append(f"{name} is a member, but cannot be asked: {found.error}")
+            self.gaps.append(f"{name} is a member, but cannot be asked: {found.error}"
+                             + f" {MORE_TIME}" * (found.error == TOO_SLOW))
         elif not found.answers:
             self.problems.append(f"{name} is not a member, and cannot be asked: {found.error}")
         elif state == "hung":
@@ -225,8 +226,8 @@ class Verdict:
     def _spare_check(self) -> None:
         """Without the daemon's prediction, a missing answer could hide the witness's vote."""
         rules, members = self.picture.rules, self._members().values()
-        is_known = (self.picture.told or not rules.has_witness
-                    or all("witness" in each.answers for each in members))
+        knows_witness = not rules.has_witness or all("witness" in each.answers for each in members)
+        is_known = self.picture.told or (self.file and knows_witness)
         if not is_known or not self.view.quorate or len(members) < 2:
             return
         if vital := self.vital():
@@ -235,6 +236,8 @@ class Verdict:
 
     def _spare_advice(self) -> str:
         view, rules = self.view, self.picture.rules
+        if not rules.votes:
+            return ""
         has_other_votes = any(member.votes != rules.votes.get(number, member.votes)
                               for number, member in view.members.items())
         if view.expected and (has_other_votes or view.expected > max(rules.expected, rules.total)):
