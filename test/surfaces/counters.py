@@ -11,7 +11,8 @@ Answers = dict[str, dict[str, tuple[float, float]]]
 PHASE_S = 6
 MESSAGES = 100
 # These keys are measurements, which go up and down.  All other numbers are counts or states.
-GAUGES = r"latency_(ave|min|max)|\.mtu$|time_(ave|min|max)$|srp\.(avg_|mtt_|time_since)|stats\.pg\."
+GAUGES = (r"latency_(ave|min|max)|\.mtu$|time_(ave|min|max)$|srp\.(avg_|mtt_|time_since)"
+          r"|stats\.pg\.|global\.active")
 # While a link or a node changes its state, the other keys depend on the moment of the change.
 TRANSITION_KEYS = r"connected|enabled|_count|_entered|token_lost|errors"
 
