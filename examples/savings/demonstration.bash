@@ -182,7 +182,7 @@ story_kill()
 	done
 	wait $batch_pids
 	batch_pids=
-	claim "the orders that ran meanwhile went on, none got lost or failed" no_trouble
+	claim "the orders that ran meanwhile continued, none got lost or failed" no_trouble
 	order 2 deposit bob 50
 	claim "the survivors' books are equal, each order once" books_hold_each_once 1 2
 

@@ -14,7 +14,7 @@ unit_scripts += test/unit/test_configure.sh test/unit/test_hardening.sh test/uni
 	test/unit/test_left_out.sh test/unit/test_quickstart.sh test/unit/test_version.sh
 
 # --- docs ---
-unit_scripts += test/unit/docs/test_pages.sh
+unit_scripts += test/unit/docs/test_pages.sh test/unit/docs/test_words.py
 
 # --- examples/ledger ---
 unit_scripts += test/unit/examples/ledger/test_ledger_cmake.sh
