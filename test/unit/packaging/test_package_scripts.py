@@ -177,6 +177,14 @@ class Scripts(Machine):
     def test_a_good_file_restarts(self):
         self.assert_restarts()
 
+    def test_the_file_of_options_is_made_once(self):
+        self.assert_restarts()
+        options = self.root / "etc/default/corosync"
+        self.assertIn("\n#OPTIONS=", options.read_text())
+        options.write_text("OPTIONS=-p\n")
+        self.assert_restarts()
+        self.assertEqual(options.read_text(), "OPTIONS=-p\n")
+
     def test_a_refused_file_does_not(self):
         self.conf.write_text(BROKEN)
         for action in "configure", "abort-upgrade", "abort-deconfigure", "abort-remove":
