@@ -155,6 +155,7 @@ config_change_take(struct config *config, const struct config *next)
 	for (size_t i = 0; i < CONFIG_LINKS_MAX; i++)
 		config->link[i].priority = next->link[i].priority;
 	config->device_late_ns = next->device_late_ns;
+	config->token_node_count = next->token_node_count;
 	config->survived_ms = next->survived_ms;
 	config->coefficient_written = next->coefficient_written;
 	config->log = next->log;

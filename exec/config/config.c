@@ -282,6 +282,17 @@ key_line_note(struct reading *in, const struct config_key *key, const struct con
 	*line = event->line;
 }
 
+/* Corosync 3 ignores ringnumber, so that key must not make up for an invalid linknumber. */
+static bool
+hides_link_number(const struct reading *in, const struct config_key *key)
+{
+	const struct config_key *linknumber = config_key_find("totem.interface", "linknumber");
+
+	if (key != config_key_find("totem.interface", "ringnumber"))
+		return false;
+	return in->key_line[linknumber - config_keys] != 0 && in->link->number >= CONFIG_LINKS_MAX;
+}
+
 static int
 on_event(void *host, const struct config_event *event)
 {
@@ -311,6 +322,8 @@ on_event(void *host, const struct config_event *event)
 		return 0;
 	}
 	key = config_key_find(plain.section, event->key);
+	if (in->node != nullptr && strcmp(plain.section, "nodelist.node") == 0)
+		in->node->has_other_keys |= key != config_key_find("nodelist.node", "ring0_addr");
 	if (key == nullptr && plain.section[0] == '\0'
 	    && config_foreign_find(event->key) != nullptr) {
 		config_report(in->reports, CONFIG_NOTE, in->file, event->line,
@@ -330,9 +343,9 @@ on_event(void *host, const struct config_event *event)
 	if (key == config_key_find("logging", "logfile"))
 		in->config->log.has_logfile_line = true;
 	if (in->link != nullptr && strcmp(key->section, "totem.interface") == 0)
-		in->link->has_settings |= strstr(key->key, "number") == nullptr;
+		in->link->has_settings |= strcmp(key->key, "linknumber") != 0;
 	base = key_base(in, key);
-	if (base != nullptr)
+	if (base != nullptr && !hides_link_number(in, key))
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);
 	if (strcmp(key->section, "uidgid") == 0)
 		rights_apply(in);

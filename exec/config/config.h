@@ -110,6 +110,7 @@ struct config_node {
 	unsigned int section_index;	/* the same, but counting sections that were dropped */
 	unsigned int section_line;	/* where its nodelist or interface section begins */
 	bool has_address_line;		/* which may be empty or unusable */
+	bool has_other_keys;		/* than ring0_addr */
 	bool is_placeholder;		/* its ring0_addr was one that no node can have */
 	bool refused;			/* a value was: it is not missing as well */
 	bool member;			/* of totem.interface: an old form of the node list */
@@ -131,7 +132,7 @@ struct config_link {
 	uint64_t ttl;
 	uint64_t priority;
 	unsigned int line;			/* 0: it has no section */
-	bool has_settings;			/* the section has more than its number */
+	bool has_settings;			/* the section has another key than linknumber */
 	uint16_t fault;		/* number of the warning that leaves it down, from 1; 0: none */
 	struct config_refusal bind_refusal, multicast_refusal;
 };
@@ -149,6 +150,7 @@ struct config_log {
 
 struct config {
 	/* totem */
+	uint64_t token_node_count;	/* the nodes that token_coefficient counts */
 	bool is_knet;			/* The file names that transport, or none. */
 	bool verbs;			/* transport iba, beside `transport` */
 	uint64_t version, transport, ip_version, node_id, clear_node_high_bit;

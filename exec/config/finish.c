@@ -269,17 +269,33 @@ consensus_set(struct config *config, struct totem_timing *t, const char *file,
 	}
 }
 
-/* As in Corosync 3, the limits apply to the sum with token_coefficient.  Nodes without an address
- * line do not count there. */
+/* Counts the nodes for token_coefficient as Corosync 3 does, so that they survive the same pauses.
+ * A node without an address line does not count.  With udp and udpu, a node that has no other key
+ * than ring0_addr counts twice. */
+static uint64_t
+token_nodes_count(const struct config *config)
+{
+	const bool is_udp = !config->is_knet && !config->verbs;
+	uint64_t count = 0;
+
+	for (const struct config_node *node = config->nodes;
+	    node < config->nodes + config->node_count; node++) {
+		const bool counts_twice = is_udp && !node->member && !node->has_other_keys;
+
+		if (node->has_address_line)
+			count += counts_twice ? 2 : 1;
+	}
+	return count;
+}
+
+/* As in Corosync 3, the limits apply to the sum with token_coefficient. */
 static void
 token_set(struct config *config, const char *file, struct config_reports *reports)
 {
 	const unsigned int line = config_key_line(config, "totem", "token");
-	uint64_t node_count = 0, total_ms;
+	const uint64_t total_ms = config->token_ms
+	    + config->token_coefficient_ms * (MAX(config->token_node_count, 2) - 2);
 
-	for (size_t i = 0; i < config->node_count; i++)
-		node_count += config->nodes[i].has_address_line;
-	total_ms = config->token_ms + config->token_coefficient_ms * (MAX(node_count, 2) - 2);
 	config->timing.token_ns = MIN(MAX(total_ms, TOKEN_MS_MIN), SHOWN_MS_MAX) * MS_NS;
 	/* Tools and people know this wording. */
 	if (total_ms < TOKEN_MS_MIN)
@@ -354,6 +370,7 @@ config_finish(struct config *config, const char *file, struct config_reports *re
 		config_report(reports, CONFIG_ERROR, file, 0,
 		    "totem.version is missing; allowed: version: 2 in section totem");
 	config_finish_nodes(config, file, reports);
+	config->token_node_count = token_nodes_count(config);
 	config->coefficient_written = config_key_line(config, "totem", "token_coefficient") != 0;
 	config_finish_timing(config, file, reports);
 	fencing_check(config, file, reports);

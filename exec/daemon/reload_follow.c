@@ -175,6 +175,7 @@ follow(void *argument)
 	config_init(&next[1]);
 	config_change_take(next, &next[1]);
 	next->device_late_ns = d->config.device_late_ns;
+	next->token_node_count = d->config.token_node_count;
 	settings_read(reload, next, &reports);
 	if (reports.error_count == 0)
 		config_finish_timing(next, SOURCE, &reports);
