@@ -27,7 +27,8 @@ or_wait() { "$@" || ! sleep 1; }
 
 is_plain_pair()
 {
-	[ "$(grep -c 'nodeid:' "$(file "$at")")" = 2 ] && ! has 'two_node: 1\|model: net\|witness_id'
+	[ "$(grep -c 'nodeid:' "$(file "$at")")" = 2 ] &&
+		! has 'two_node: 1\|model: net\|witness_id'
 }
 
 # A pair that needs both its votes must get exactly that warning.

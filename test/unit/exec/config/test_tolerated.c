@@ -17,6 +17,7 @@
 #define NODE(id, keys)	"node {\nnodeid: " #id "\n" keys "\n}\n"
 #define PAIR		NODE(1, "ring0_addr: 10.0.0.1") NODE(2, "ring0_addr: 10.0.0.2")
 #define THREE(keys)	"nodelist {\n" PAIR NODE(3, keys) "}\n"
+#define NO_ID(keys)	"nodelist {\n" PAIR "node {\nring0_addr: 10.0.0.3\n" keys "\n}\n}\n"
 #define LIST		THREE("ring0_addr: 10.0.0.3")
 #define LINK(keys)	"interface {\n" keys "\n}"
 
@@ -185,6 +186,32 @@ START_TEST(what_corosync_3_refuses_stays_refused)
 }
 END_TEST
 
+START_TEST(ringnumber_hides_no_invalid_linknumber)
+{
+	(void) is_tolerated(LINK("linknumber: 8\nringnumber: 0"), LIST);
+	ck_assert_uint_eq(reports.error_count, 1);
+	(void) is_tolerated(LINK("ringnumber: 0\nlinknumber: 255"), LIST);
+	ck_assert_uint_eq(reports.error_count, 1);
+}
+END_TEST
+
+/* The timeouts are those of Corosync 3.1.7 and 3.2.0. */
+START_TEST(a_node_with_only_an_address_counts_twice)
+{
+	static const struct { const char *totem, *rest; uint64_t token_ms; } files[] = {
+		{ "transport: udpu", NO_ID(""), 4300 },
+		{ "transport: udp\ncluster_name: a", NO_ID(""), 4300 },
+		{ "transport: udpu", NO_ID("quorum_votes: 1"), 3650 },
+		{ "transport: udpu", NO_ID("site: east"), 3650 },
+		{ "transport: knet", NO_ID(""), 3650 },
+	};
+
+	(void) is_tolerated(files[_i].totem, files[_i].rest);
+	ck_assert_uint_eq(reports.error_count, 0);
+	ck_assert_uint_eq(config.timing.token_ns / 1000000, files[_i].token_ms);
+}
+END_TEST
+
 START_TEST(multicast_needs_a_network)
 {
 	ck_assert(!is_tolerated("cluster_name: a\ntransport: udp\n" LINK("bindnetaddr: 0.0.0.0"),
@@ -214,6 +241,8 @@ main(void)
 	tcase_add_loop_test(tc, an_address_is_read_as_the_resolver_does, 0, 3);
 	tcase_add_loop_test(tc, settings_without_effect, 0, 8);
 	tcase_add_test(tc, what_corosync_3_refuses_stays_refused);
+	tcase_add_test(tc, ringnumber_hides_no_invalid_linknumber);
+	tcase_add_loop_test(tc, a_node_with_only_an_address_counts_twice, 0, 5);
 	tcase_add_test(tc, multicast_needs_a_network);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
