@@ -138,7 +138,7 @@ class Judge(Case):
         file = self.file()
         with self.assertRaisesRegex(Failure, "combined with a witness"):
             device._algorithm(file, None)
-        with self.assertRaisesRegex(Failure, "knows no witness"):
+        with self.assertRaisesRegex(Failure, "not support a witness"):
             Survey.check(Mock(goal=THEIRS, own=file, options=Mock(line=lambda *words: "")))
         with self.assertRaises(ArgumentTypeError):
             configure.assignment("quorum.witness_id=")
