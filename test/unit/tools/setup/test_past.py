@@ -56,7 +56,7 @@ class Past(unittest.TestCase):
         answers = {"pacemaker_sbd_failure": None}
         dead = Mock(**{"answer.return_value": "failed", "call.side_effect": answers.get})
         dead.name = "n1"
-        with patch.object(pacemaker, "PATIENCE_S", 0), self.assertRaisesRegex(Failure, "ended on"):
+        with patch.object(pacemaker, "PATIENCE_S", 0), self.assertRaisesRegex(Failure, "exited on"):
             pacemaker.settle(Run(False), [dead])
 
     def test_a_missing_program_is_named(self):
