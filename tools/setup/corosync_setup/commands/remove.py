@@ -11,7 +11,7 @@ from ..judge import Picture
 from ..options import Options
 from ..picture import rules_of
 from ..run import Run, say
-from ..services import qdevice
+from ..services import leftovers, qdevice
 from ..settings import Node, Settings
 from ..steps.final_leave import FinalLeave
 from ..steps.load import KeyChange, Load
@@ -144,6 +144,10 @@ def nodes_remove(cluster: Cluster, nodes: list[Node], run: Run, is_recorded: boo
                           f"{offer(check)}.")
         _quorum_check(plan, nodes, load.pictures(plan.present)[0])
         _rivals_check(plan, unreached)
+        # A machine that has lost its corosync.conf gets no Leave, but may still run resources.
+        if not options.accepts(Check.FAILED_SERVICE):
+            for number in reached.keys() - leavers.keys():
+                leftovers.removal_check(reached[number], number, plan.workload.resources, False)
     # An interrupted change of the key may have left different keys, which only a new one repairs.
     loads = [] if is_loaded and file.has_key_file else [load]
     plan.check(leave, *loads, *[rotation] * file.has_key_file)
