@@ -86,8 +86,8 @@ def _quorum_check(plan: Plan, nodes: list[Node], after: Picture) -> None:
     remedy = qdevice.loss_text(plan.present) or missing and (
         f"First start {missing}. If they are gone for good, remove all dead nodes in one command.")
     raise Refusal(Check.LOST_VOTES, f"Without {node_names(nodes)}, the remaining nodes would have "
-                  f"no quorum: {after.answer.votes} votes would be present, and "
-                  f"{after.answer.needed} needed. {remedy}".strip())
+                  f"no quorum (votes: {after.answer.votes} present, {after.answer.needed} "
+                  f"needed). {remedy}".strip())
 
 
 def _rivals_check(plan: Plan, unreached: list[Node]) -> None:
