@@ -502,6 +502,7 @@ unknown_keys()
 	    -e 's/^runtime\.members\.[0-9]*\./runtime.members.ID./' \
 	    -e 's/^runtime\.services\.[a-z]*\./runtime.services.NAME./' \
 	    -e 's/^runtime\.connections\..*:.*\.//; s/^runtime\.config\.totem\.//' \
+	    -e 's/^interface\.[0-7]\./runtime.config.totem.interface.N./' \
 	    -e 's/^runtime\.totem\.pg\.mrp\.srp\.members\.[0-9]*\./runtime.members.ID./' \
 	    -e 's/^runtime\.totem\.pg\.mrp\.srp\.//; s/^runtime\.totem\.pg\./stats.pg./' \
 	    -e 's/^stats\.latency\.us_[0-9]*/us_N/; s/^stats\.latency\.//' \
