@@ -504,7 +504,7 @@ main(int argc, char **argv)
 			if (freopen(optarg, "w", stdout) == nullptr) {
 				(void) fprintf(stderr, "corosync-vqsim: %s: %s\n", optarg,
 				    strerror(errno));
-				return 1;
+				return 3;
 			}
 			break;
 		case 'n':

@@ -286,4 +286,6 @@ done
 [ $? = 1 ] && grep -q 'cannot be read' "$dir/errors" || {
 	fail "a missing configuration is not reported"
 }
+"$vqsim" -o "$dir/none/out" </dev/null 2>"$dir/errors"
+[ $? = 3 ] || fail "an output file that cannot be opened does not give the status 3"
 checks_end
