@@ -37,9 +37,10 @@ change_is_found()	# LANGUAGE HEADER SED-SCRIPT PATTERN
 	! declares "$1" "$2" "$work/changed" > "$work/said" && grep -q -e "$4" "$work/said"
 }
 
+# A default version also serves programs that ask for none, as those of the distribution do.
 exports()		# FILE
 {
-	nm -D --defined-only --with-symbol-versions "$1" | awk '{ print $3 }'
+	nm -D --defined-only --with-symbol-versions "$1" | awk '{ print $3 }' | sed 'p; s/@@.*//'
 	readelf -d "$1" | grep -o 'soname: .*'
 }
 
