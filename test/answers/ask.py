@@ -206,6 +206,19 @@ def changes():
     calls.unusable(*opened)
 
 
+def extra_information(votes):
+    """Corosync 3.2 has added these calls."""
+    scene_begin("extra information")
+    peer = Votes(2, model=1)
+    peer.trackstart(5, CHANGES)
+    for data in (b"first", b"2nd", b""):
+        votes.set_qdevice_extra_info(len(data), data)
+        settle()
+        for node in (1, 2, 9):
+            peer.get_qdevice_extra_info(node, Out("size:I"), Out("data:4096s"))
+    peer.close()
+
+
 def device():
     scene_begin("device")
     configure(PROVIDER + "device {\nmodel: net\nvotes: 1\ntimeout: 60000\n}\n", count=2)
@@ -227,6 +240,8 @@ def device():
     step("device abstains", votes.qdevice_poll, b"one", 0, ring_id)
     step("device wins", votes.qdevice_master_wins, b"one", 1)
     step("device renamed", votes.qdevice_update, b"one", b"new")
+    if os.environ["HAS_EXTRA_INFO"] != "0":
+        extra_information(votes)
     step("device ends", votes.qdevice_unregister, b"new")
     all_kill()
 

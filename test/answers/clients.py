@@ -205,11 +205,17 @@ class Quorum(Client):
 class Votes(Client):
     prefix = "votequorum"
 
-    def connect(self):
-        return self.how("votequorum_initialize", self.out, self.table(
-            "PPP", self.callback(self.quorum, u64, u32, u32, pointer),
-            self.callback(self.expected, u64, u32),
-            self.callback(self.nodelist, u64, Ring, u32, pointer)))
+    def connect(self, model=None):
+        old = (self.callback(self.quorum, u64, u32, u32, pointer),
+               self.callback(self.expected, u64, u32),
+               self.callback(self.nodelist, u64, Ring, u32, pointer))
+        if model is None:
+            return self.how("votequorum_initialize", self.out, self.table("PPP", *old))
+        data = self.table("IPPPP", model, *old, self.callback(self.extra, u64, u32, u32, pointer))
+        return self.how("votequorum_model_initialize", self.out, data)
+
+    def extra(self, context, node, size, data):
+        return dict(context=context, node=node, data=text(ctypes.string_at(data, size)))
 
     def quorum(self, context, quorate, count, states):
         found = list(struct.iter_unpack("II", ctypes.string_at(states, 8 * count)))

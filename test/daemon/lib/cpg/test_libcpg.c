@@ -731,7 +731,7 @@ START_TEST(daemon_dies)
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_ERR_LIBRARY);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_ERR_LIBRARY);
 	ck_assert_int_eq(send_text(h, "x"), CS_ERR_LIBRARY);
-	ck_assert_int_eq(cpg_local_get(h, &node_id), CS_ERR_LIBRARY);	/* the library knows this value */
+	ck_assert_int_eq(cpg_local_get(h, &node_id), CS_ERR_LIBRARY);
 	ck_assert_int_eq(cpg_finalize(h), CS_OK);
 	ck_assert_int_eq(cpg_initialize(&h, nullptr), CS_ERR_LIBRARY);
 	daemon_start();					/* ends with this process */
