@@ -41,9 +41,9 @@ def terms(what: str, field: str, our: str) -> tuple[str, ...]:
 
 
 def rows_read(path: str) -> list[str]:
-    """Returns the rows of the differences whose third cell says what to do."""
+    """Returns the rows of the differences whose fourth cell says what to do."""
     with open(path) as file:
-        return re.findall(r"(?m)^\|[^|\n]+\|[^|\n]+\| \w[^|\n]*\|$", file.read())
+        return re.findall(r"(?m)^(?:\|[^|\n]+){3}\| \w[^|\n]*\|$", file.read())
 
 
 def row_has(row: str, term: str) -> bool:
