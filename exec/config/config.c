@@ -282,7 +282,8 @@ key_line_note(struct reading *in, const struct config_key *key, const struct con
 	*line = event->line;
 }
 
-/* Corosync 3 ignores ringnumber, so that key must not make up for an invalid linknumber. */
+/* Corosync 3 ignores ringnumber, so that key must not make up for an invalid linknumber
+ * before it. */
 static bool
 hides_link_number(const struct reading *in, const struct config_key *key)
 {
@@ -343,7 +344,8 @@ on_event(void *host, const struct config_event *event)
 	if (key == config_key_find("logging", "logfile"))
 		in->config->log.has_logfile_line = true;
 	if (in->link != nullptr && strcmp(key->section, "totem.interface") == 0)
-		in->link->has_settings |= strcmp(key->key, "linknumber") != 0;
+		in->link->has_settings |= strstr(key->key, "number") == nullptr
+		    || hides_link_number(in, key);
 	base = key_base(in, key);
 	if (base != nullptr && !hides_link_number(in, key))
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);

@@ -132,7 +132,7 @@ struct config_link {
 	uint64_t ttl;
 	uint64_t priority;
 	unsigned int line;			/* 0: it has no section */
-	bool has_settings;			/* the section has another key than linknumber */
+	bool has_settings;			/* the section has more than its number */
 	uint16_t fault;		/* number of the warning that leaves it down, from 1; 0: none */
 	struct config_refusal bind_refusal, multicast_refusal;
 };
@@ -324,8 +324,8 @@ enum totem_link_mode config_link_mode(const struct config *config);
  * NULL.  `reports` are those of `next`, whose ids are complete. */
 const char *config_link_fault_new(const struct config *now, const struct config *next,
     const struct config_reports *reports);
-/* The traffic class of all packets. */
-uint8_t config_dscp(const struct config *config);
+/* The traffic class of the packets of an address family. */
+uint8_t config_dscp(const struct config *config, int family);
 /* Whether nodes that the file does not list may join. */
 bool config_admits_unlisted(const struct config *config);
 /* The largest IP packet that may be sent now, and the largest that a reload can allow. */

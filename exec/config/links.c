@@ -58,13 +58,13 @@ config_link_mode(const struct config *config)
 	    : config->rrp_mode);
 }
 
-/* Corosync 3 asks for low delay with knet.  That bit of the old type of service is class 4. */
+/* Corosync 3 asks for low delay with knet over IPv4.  That bit is the class 4. */
 uint8_t
-config_dscp(const struct config *config)
+config_dscp(const struct config *config, int family)
 {
 	if (config->ip_dscp != CONFIG_UNSET)
 		return (uint8_t) config->ip_dscp;
-	return config->is_knet ? IPTOS_LOWDELAY >> 2 : 0;
+	return config->is_knet && family == AF_INET ? IPTOS_LOWDELAY >> 2 : 0;
 }
 
 uint32_t

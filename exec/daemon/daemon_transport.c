@@ -116,7 +116,7 @@ daemon_transport_fill(const struct daemon *d, uint32_t link, const struct net_ad
 	net->frame_bytes_max = d->datagram_bytes_max;
 	net->rcvbuf_bytes = net->sndbuf_bytes = (uint32_t) config->socket_buffer_bytes;
 	net->gso = net->gro = config->udp_offload != 0;
-	net->dscp = config_dscp(config);
+	net->dscp = config_dscp(config, local->sa.any.sa_family);
 	net->keys = d->keys;
 	if (config->verbs && link == config_first_link(config))
 		verbs_fill(d, link, net);

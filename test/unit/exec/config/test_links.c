@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "exec/config/change.h"
 #include "test/support/libcheck.h"
@@ -215,8 +216,10 @@ START_TEST(sizes_modes_and_classes)
 	}
 	for (int i = 0; i < COUNT(classes); i++) {
 		read_sound(classes[i].keys, TWO_LINKS);
-		ck_assert_uint_eq(config_dscp(&config), classes[i].dscp);
+		ck_assert_uint_eq(config_dscp(&config, AF_INET), classes[i].dscp);
 	}
+	read_sound("", TWO_LINKS);
+	ck_assert_uint_eq(config_dscp(&config, AF_INET6), 0);
 	read_sound("link_mode: rr\nrrp_mode: active", TWO_LINKS);
 	ck_assert_int_eq(config_link_mode(&config), TOTEM_ROUND_ROBIN);
 	read_sound("rrp_mode: none", TWO_LINKS);

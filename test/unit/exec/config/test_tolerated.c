@@ -190,8 +190,7 @@ START_TEST(ringnumber_hides_no_invalid_linknumber)
 {
 	(void) is_tolerated(LINK("linknumber: 8\nringnumber: 0"), LIST);
 	ck_assert_uint_eq(reports.error_count, 1);
-	(void) is_tolerated(LINK("ringnumber: 0\nlinknumber: 255"), LIST);
-	ck_assert_uint_eq(reports.error_count, 1);
+	ck_assert(is_tolerated(LINK("ringnumber: 0\nlinknumber: 255"), LIST));
 }
 END_TEST
 

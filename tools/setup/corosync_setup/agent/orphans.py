@@ -15,7 +15,8 @@ def disable(removed: set[Path]) -> list[str]:
     shown = command("systemctl", "show", "-p", "Id,ExecStart", "--", "*.service").stdout
     disabled = []
     for properties in shown.split("\n\n"):
-        lines = [line for path, line in START.findall(properties) if Path(path).resolve() in removed]
+        lines = [line for path, line in START.findall(properties)
+                 if Path(path).resolve() in removed]
         if not lines:
             continue
         unit = re.findall(r"^Id=(.*)", properties, re.M)[0]
