@@ -295,8 +295,8 @@ recorder_start(const struct daemon *d)
 		    : strerror(-r));
 	r = pause_watch_begin();
 	if (r < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The daemon cannot determine why it is not "
-		    "scheduled, if that happens: %s.", strerror(-r));
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "If the daemon is ever paused, it cannot "
+		    "report the cause: %s.", strerror(-r));
 }
 
 static void

@@ -344,7 +344,8 @@ suspect_require(const struct finding *finding, const char *text)
 	struct entry *entry;
 
 	if (!has_state(finding) || finding->damaged)
-		fail("The directory is damaged or has no state, so it has no vote on a skip.");
+		fail("The directory is damaged or has no state, so this replica cannot agree to "
+		    "skip a command.");
 	if (finding->crashed != nullptr && (*end != '\0' || position != finding->crash.position))
 		fail("The program has crashed at position %" PRIu64 ", not at \"%s\". Record one "
 		    "skip for each start, on a majority.", finding->crash.position, text);

@@ -16,9 +16,9 @@ cat > "$work/systemctl" << 'END'
 #!/bin/sh
 case $1 in
 is-active) [ -n "$SBD" ] ;;
-show) echo pacemaker.service ;;
-list-jobs) [ -z "$JOB" ] || printf '%s\n' "7 corosync.service  $JOB running" \
-    "8 pacemaker.service $JOB waiting" ;;
+show) printf '%s\n' 'pacemaker.service "a\\x2db.service"' ;;
+list-jobs) [ -z "$JOB" ] || [ "$5" != 'a\x2db.service' ] || printf '%s\n' \
+    "7 corosync.service  $JOB running" "8 pacemaker.service $JOB waiting" ;;
 *) echo "systemctl $*" ;;
 esac
 END

@@ -76,12 +76,12 @@ def _claim_obstacle(host: Host, number: int, place: int) -> str | None:
         if has_claimed or state.obstacle(number) or state.claim_ms is None:
             return []
         host.call("witness_claim")
-        return [f"The witness has not taken a claim from {host.name}."]
+        return [f"{host.name} has not yet written its members to the witness."]
 
     try:
         until(TRIAL_S, "The test of the witness has not ended", faults)
     except Overdue:
-        return f"it has not taken a claim in {TRIAL_S} s"
+        return f"the members could not be written to it in {TRIAL_S} s"
     return seen[-1].obstacle(number)
 
 

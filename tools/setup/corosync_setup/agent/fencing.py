@@ -95,7 +95,9 @@ def _with_status(facts: Fencing, text: str) -> Fencing:
                            maintained=nodes("maintenance"),
                            nodes=tuple(f"{node.get('id')} {node.get('name', '')}"
                                        for node in status.iterfind("nodes/node[@type='member']")))
-    return facts._replace(standby=nodes("standby"), unclean=nodes("unclean"), has_resources=any(
+    # Pacemaker 2.1 also reports standby for a member on which it is stopped.
+    standby = tuple(node for node in nodes("standby") if node not in nodes("pending"))
+    return facts._replace(standby=standby, unclean=nodes("unclean"), has_resources=any(
         not each.get("resource_agent", "").startswith("stonith:")
         for each in status.iterfind(".//resource[@active='true']")))
 

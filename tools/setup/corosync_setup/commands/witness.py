@@ -120,7 +120,7 @@ def _served_warn(files: Files, path: str) -> None:
 
 def _sharing_check(files: Files, path: str, id_: str) -> None:
     """The second round finds a cache that still answers with the first."""
-    say("Step: check that each node reads what the others write.")
+    say("Step: check that each node reads what the others write to the witness.")
     # After the probe, a client of NFS remembers the file as missing until it opens the directory.
     call_all(_hosts(files), "witness_list", path)
     for count in 1, 2:

@@ -47,8 +47,10 @@ def quorum_faults(file: Settings, after: Picture, staying: dict[int, Host]) -> l
         return [f"The quorum device does not vote on {host.name}."
                 for number, host in staying.items() if not after.machines[number].device_votes]
     is_short = answer.votes < answer.needed
+    if after.has_quorum:
+        return []
     return [f"The others would have {answer.votes} of the {answer.needed} votes needed."
-            if is_short else "The others would have to wait for it."] * (not after.has_quorum)
+            if is_short else "The others would have no quorum until it is back."]
 
 
 class Leave(Step):
