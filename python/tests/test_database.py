@@ -57,7 +57,7 @@ class DatabaseTest(unittest.TestCase):
         database.decrement("python.typed")
         wrongs: list[Value] = [256, "text", 0.5, b""]
         for wrong in wrongs:
-            with self.assertRaisesRegex(ValueError, "is no UINT8"):
+            with self.assertRaisesRegex(ValueError, "is not of the type UINT8"):
                 database["python.typed"] = wrong
         self.assertEqual(database.pop("python.typed"), 201)
         with self.assertRaises(PermissionError):
