@@ -176,8 +176,8 @@ cs_error_t cpg_context_set(cpg_handle_t handle, void *context);
  *   CS_DISPATCH_ONE_NONBLOCKING  one callback, or CS_ERR_TRY_AGAIN when nothing waits
  *   CS_DISPATCH_ALL              all that wait; CS_OK also when none does
  *   CS_DISPATCH_BLOCKING         until the handle is finalised
- * Finalising the handle in a callback ends the dispatch with CS_ERR_BAD_HANDLE.  CS_ERR_LIBRARY:
- * the daemon is gone, and all events that it had sent were dispatched. */
+ * Finalising the handle in a callback ends the dispatch with CS_OK.  CS_ERR_LIBRARY: the daemon is
+ * gone, and all events that it had sent were dispatched. */
 cs_error_t cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t dispatch_types);
 
 /* Ask to join a group.  The process is a member from the configuration change that lists it as

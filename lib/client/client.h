@@ -110,9 +110,6 @@ struct client_slot;
 struct client_handles {
 	void (*destroy)(void *object);
 	cs_error_t (*restore)(void *object);	/* of a session, for client_resume() */
-	/* A dispatch whose callback closes the handle returns CS_OK.  In the libraries of
-	 * Corosync 3 it returns CS_ERR_BAD_HANDLE. */
-	bool closes_without_error;
 	struct client_slot *chunks[CLIENT_CHUNKS_MAX];	/* atomic; arrays of slots, or NULL */
 	struct client_handles *next;	/* among the tables of this library */
 	unsigned int closings;		/* atomic; counts the handles that were closed */
@@ -126,8 +123,6 @@ void client_handle_put(struct client_handles *handles, uint64_t handle);
 cs_error_t client_handle_close(struct client_handles *handles, uint64_t handle);
 /* Was the handle closed since client_handle_get()?  Dispatching asks this between callbacks. */
 bool client_handle_closed(struct client_handles *handles, uint64_t handle);
-/* Has this thread closed it?  The caller is one of its users. */
-bool client_handle_closed_here(struct client_handles *handles, uint64_t handle);
 
 static inline int
 cancel_state_set(int state)

@@ -50,8 +50,7 @@ client_dispatch(struct client_handles *handles, uint64_t handle, struct client *
 			error = event(object, handle, &record);
 		client_done(client);
 		if (is_closed(handles, handle, &open_at))
-			return client_handle_closed_here(handles, handle)
-			    && !handles->closes_without_error ? CS_ERR_BAD_HANDLE : CS_OK;
+			return CS_OK;
 		if (error == CS_OK ? once : error != CS_ERR_TRY_AGAIN)
 			return error;
 	}

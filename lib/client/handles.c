@@ -24,7 +24,6 @@ struct client_slot {		/* all members are atomic */
 	alignas(8) uint64_t state;
 	void *object;
 	unsigned int fork_count;	/* of the process that made it */
-	pthread_t closer;		/* the thread that closed it; 0: none */
 };
 
 static struct client_handles *tables;	/* that have slots; the lock protects this list */
@@ -118,7 +117,6 @@ client_handle_new(struct client_handles *handles, void *object, uint64_t *ret_ha
 		const uint64_t generation = ((slot_state(slot) >> 32) + 1u) << 32;
 
 		__atomic_store_n(&slot->object, object, __ATOMIC_RELAXED);
-		__atomic_store_n(&slot->closer, 0, __ATOMIC_RELAXED);
 		__atomic_store_n(&slot->fork_count, client_fork_count(), __ATOMIC_RELAXED);
 		__atomic_store_n(&slot->state, generation | STATE_TAKEN, __ATOMIC_RELEASE);
 		*ret_handle = generation | (index + 1u);
@@ -162,7 +160,6 @@ client_handle_close(struct client_handles *handles, uint64_t handle)
 
 	while (slot != nullptr && slot_has(slot, state, handle) && (state & STATE_CLOSED) == 0)
 		if (slot_release(handles, slot, &state, state | STATE_CLOSED)) {
-			__atomic_store_n(&slot->closer, pthread_self(), __ATOMIC_RELAXED);
 			__atomic_add_fetch(&handles->closings, 1, __ATOMIC_RELEASE);
 			return CS_OK;
 		}
@@ -176,14 +173,6 @@ client_handle_closed(struct client_handles *handles, uint64_t handle)
 	const uint64_t state = slot != nullptr ? slot_state(slot) : 0;
 
 	return slot == nullptr || !slot_has(slot, state, handle) || (state & STATE_CLOSED) != 0;
-}
-
-bool
-client_handle_closed_here(struct client_handles *handles, uint64_t handle)
-{
-	const struct client_slot *slot = slot_at(handles, (uint32_t) handle - 1u);
-
-	return pthread_equal(__atomic_load_n(&slot->closer, __ATOMIC_RELAXED), pthread_self());
 }
 
 bool

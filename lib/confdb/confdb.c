@@ -23,7 +23,6 @@ confdb_destroy(void *object)
 }
 
 struct client_handles confdb_handles = {
-	.closes_without_error = true,
 	.destroy = confdb_destroy, .restore = confdb_tracks_restore,
 };
 

@@ -23,7 +23,7 @@ struct connection {
 	void *context;
 };
 
-static struct client_handles handles = { .destroy = session_destroy, .closes_without_error = true };
+static struct client_handles handles = { .destroy = session_destroy };
 
 cs_error_t
 corosync_client_connect(corosync_client_handle_t *handle, const char *service,

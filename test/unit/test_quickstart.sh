@@ -61,9 +61,9 @@ python3 -B -c 'from corosync.testing import Cluster; Cluster(1).close()' || echo
 ! command -v cmake >&2 || { cmake -B made . && cmake --build made; } >&2 || echo "CMake fails"
 END
 cat > "$work/wanted.first" << END
-Local node ID 2, transport udpu
-Local node ID 3, transport udpu
-Local node ID 2, transport udpu
+Local node ID 2, transport knet
+Local node ID 3, transport knet
+Local node ID 2, transport knet
 no such node: 2
 status 5
 the job is the program
@@ -76,7 +76,7 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(CLUSTER REQUIRED IMPORTED_TARGET libcpg libcorosync_replica)
 find_library(QUORUM quorum REQUIRED)
 foreach(library IN LISTS CLUSTER_LINK_LIBRARIES QUORUM)
-  if(NOT library MATCHES "/[.]libs/")
+  if(NOT library MATCHES "/[.]libs/|/libqb[.]")
     message(FATAL_ERROR "\${library} is not that of the build")
   endif()
 endforeach()

@@ -131,8 +131,10 @@ class Machine(unittest.TestCase):
         return path
 
     def moved(self, text: str) -> str:
-        return re.sub(MOVED, lambda found: f"{self.root}{found[0]}",
+        text = re.sub(MOVED, lambda found: f"{self.root}{found[0]}",
                       text.replace("${DPKG_ROOT-}", ""))
+        return text.replace(f"$(dpkg-realpath {self.root}",
+                            f"{self.root}$(dpkg-realpath --root {self.root} ")
 
     def script(self, name, text):
         self.write(name, self.moved(text), 0o755)
@@ -594,7 +596,8 @@ class Conffile(Machine):
         self.old = Path(f"{self.conf}.dpkg-old")
         self.dpkg = dpkg_in(self.root)
         self.program("usr/share/corosync/restart-check", "exit 0")
-        scripts = {f"DEBIAN/{name}": self.moved(text).replace(" /var/", f" {self.root}/var/")
+        scripts = {f"DEBIAN/{name}": re.sub('(?<=[ "])/var/', f"{self.root}/var/",
+                                            self.moved(text))
                    for name, text in {
             "preinst": PREINST
             + (TOP / "debian/corosync.preinst.tail").read_text(),

@@ -425,7 +425,7 @@ check "occupied sockets: exit status" status 13 "$@" -c "$dir/taken" -e "$(pwd)/
 check "occupied sockets: reason" \
 	said "cannot start: the service engines in .*: Address already in use"
 check "occupied sockets: the log names the socket and a remedy" grep -q \
-	"listens at its socket @corosync.ipc/cpg.$name. End that" "$dir/log.2"
+	"listens at its socket @corosync.ipc/cpg.$name. Stop that" "$dir/log.2"
 kill -STOP "$pid"
 for tool in $tools; do
 	[ $tool = corosync-cfgtool ] && arguments="-s" || arguments=

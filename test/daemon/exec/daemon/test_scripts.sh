@@ -58,8 +58,9 @@ for pair in cancel_token_hold_on_retransmit=1 knet_mtu=1400 send_join=80; do
 	check "the file's $pair" is "runtime.config.totem.${pair%=*}" "(u32) = ${pair#*=}"
 done
 echo '}' >> "$dir/conf"
+check "cfgtool -R with a wrong file exits with CS_ERR_INVALID_PARAM" run 7 corosync-cfgtool -R
 check "cfgtool -R with a wrong file" \
-    fails 'Could not reload configuration, nothing was changed' corosync-cfgtool -R
+    grep -q '^Could not reload configuration, nothing was changed' "$dir/err"
 
 # --- templates
 sed -e 's/nodeid: 1/nodeid:/' -e 's/version: 2/&\n\tnodeid: /' "$dir/first" > "$dir/template"

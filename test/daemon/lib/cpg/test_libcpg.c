@@ -425,7 +425,7 @@ START_TEST(dispatch_flags)
 	/* cpg_finalize() in a callback ends a dispatch that would never return. */
 	seen.finalize = true;
 	ck_assert_int_eq(send_text(h, "end"), CS_OK);
-	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_OK);
 	ck_assert_uint_eq(seen.messages, 13);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_ERR_BAD_HANDLE);
 }

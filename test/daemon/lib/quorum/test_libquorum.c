@@ -298,7 +298,7 @@ START_TEST(dispatch)
 	ck_assert_int_eq(quorum_model_initialize(&handle, QUORUM_MODEL_V1,
 	    (quorum_model_data_t *) &data, &type, nullptr), CS_OK);
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_OK);
-	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_BLOCKING), CS_ERR_BAD_HANDLE);
+	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_BLOCKING), CS_OK);
 	ck_assert_int_eq(quorum_dispatch(handle, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
 }
 END_TEST

@@ -41,12 +41,6 @@ client_handle_closed(struct client_handles *, uint64_t)
 	return false;
 }
 
-bool
-client_handle_closed_here(struct client_handles *, uint64_t)
-{
-	return false;
-}
-
 unsigned int
 client_fork_count(void)
 {

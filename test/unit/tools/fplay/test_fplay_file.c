@@ -250,7 +250,7 @@ START_TEST(a_cut_file_gives_what_is_there)
 		ck_assert_int_eq(result.error, 0);
 		ck_assert_uint_eq(result.events, records);
 		ck_assert_uint_ge(result.events, before);
-		ck_assert_ptr_nonnull(strstr(result.said, "cut off"));
+		ck_assert_ptr_nonnull(strstr(result.said, "truncated"));
 		before = result.events;
 	}
 	ck_assert_int_lt(play(made.data, 100).error, 0);

@@ -175,7 +175,7 @@ class Edits(unittest.TestCase):
         named = nameless.assigned({"nodelist.node.0.name": "first"})
         change = {"nodelist.node.0.ring0_addr": "192.0.2.99"}
         names_check(named, named.assigned(change))
-        with self.assertRaisesRegex(Failure, "without a name"):
+        with self.assertRaisesRegex(Failure, "without the key 'name'"):
             names_check(nameless, nameless.assigned(change))
 
     def test_a_dry_run_shows_no_secret(self) -> None:

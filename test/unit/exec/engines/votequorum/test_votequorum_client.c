@@ -121,6 +121,7 @@ START_TEST(members_have_the_current_extra_information)
 	for (uint32_t id = 1; id <= NODES_MAX; id++)
 		cs_engine_descriptor.conn_close(node_of(world, id)->instance,
 		    &node_of(world, id)->conn);
+	messages_deliver(world);
 	world_free(world);
 }
 END_TEST
