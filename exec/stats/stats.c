@@ -88,8 +88,8 @@ bypass_off(const void *of, size_t)
 		[TOTEM_BYPASS_READY] = "",
 		[TOTEM_BYPASS_FEW] = "the ring has fewer than three members",
 		[TOTEM_BYPASS_REFUSED] = "this node does not allow it",
-		[TOTEM_BYPASS_WAITING] = "the membership is changing, or another member does not "
-		    "allow it",
+		[TOTEM_BYPASS_WAITING] =
+		    "the membership is changing, or another member does not allow it",
 	};
 	const struct stats *stats = of;
 	const struct totem *totem = stats->from.totem;
