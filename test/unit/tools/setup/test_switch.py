@@ -233,8 +233,8 @@ class World:
         self.faults, self.count = dict(faults), itertools.count()
         self.was_whole = self.was_whole if self.nodes[0].journal else all(
             len(node.peers()) == 3 for node in self.nodes)
-        options = Options(packages=None, back=side == THEIRS, version="1", user=None, accepted=accepted,
-                          connect=lambda name: self.nodes[0])
+        options = Options(packages=None, back=side == THEIRS, version="1", user=None,
+                          accepted=accepted, connect=lambda name: self.nodes[0])
         with patch.multiple("time", sleep=self.sleep, monotonic=lambda: self.now), \
                 patch.object(switch_checks, "reach_all", self.reach), \
                 patch.object(packages, "directory_read", lambda directory: {}), \
