@@ -119,6 +119,15 @@ is_heard(const struct engines *set, uint32_t node_id, uint32_t link)
 	return (heard >> link & 1) != 0;
 }
 
+/* A node outside our ring is probed while it is heard, also if either side refuses to merge. */
+static bool
+answers_probes(const struct engines *set, uint32_t node_id)
+{
+	const uint64_t asked_ns = totem_peer(set->config.totem, node_id).asked_ns;
+
+	return asked_ns == 0 || shell_now_ns() < asked_ns + HEARD_NS;
+}
+
 /* What the ring and the network know of a link to a node. */
 static void
 state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
@@ -133,7 +142,9 @@ state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
 	if (info->node_id == set->config.config->node_id) {
 		info->connected = info->tx_connected = info->rx_connected = true;
 	} else if (path.state == TOTEM_PATH_NONE) {
-		info->connected = info->rx_connected = is_heard(set, info->node_id, link);
+		info->rx_connected = is_heard(set, info->node_id, link);
+		info->tx_connected = info->rx_connected && answers_probes(set, info->node_id);
+		info->connected = info->tx_connected;
 	} else {
 		info->tx_connected = path.state == TOTEM_PATH_UP;
 		info->rx_connected = path.incoming;
@@ -232,7 +243,7 @@ host_node_link(const struct cs_host *host, size_t index, uint32_t link,
 	return 0;
 }
 
-/* A node is up when it is a member or some link works.  Packets must fit all such links. */
+/* A node is up when it is a member or is heard.  Packets must fit all links that reach it. */
 static void
 links_sum(const struct engines *set, struct cs_node_info *info)
 {
@@ -246,7 +257,7 @@ links_sum(const struct engines *set, struct cs_node_info *info)
 
 		if (config_has_link(set->config.config, link))
 			state_fill(set, link, &state);
-		if (state.connected)
+		if (state.rx_connected)
 			info->link = CS_LINK_UP;
 		if (state.tx_connected && state.mtu != 0
 		    && (info->mtu == 0 || state.mtu < info->mtu))

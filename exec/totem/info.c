@@ -115,6 +115,7 @@ totem_peer(const struct totem *t, uint32_t node_id)
 		.is_known = true,
 		.has_ended = t->peer[slot].ended,
 		.bridge = t->peer[slot].paths.bridge.told,
+		.asked_ns = t->peer[slot].paths.answers.owed_ns,
 		.round_trips = t->peer[slot].paths.round_trips,
 		.health = t->peer[slot].score.shown,
 	};
