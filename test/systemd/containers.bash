@@ -79,7 +79,7 @@ container_init()	# I DIRECTORY BASE COMMAND-PREFIX...
 	mount -t tmpfs -o mode=755 none dev
 	for file in null zero random urandom tty; do
 		touch dev/$file
-		mount --bind /dev/$file dev/$file
+		mount --bind -o ro /dev/$file dev/$file
 	done
 	mount --bind ../../share srv
 	[ ! -e ../mounts ] || while read -r source file; do
