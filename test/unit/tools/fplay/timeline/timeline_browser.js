@@ -185,8 +185,9 @@ async function main() {
 		}
 		await page.close();
 		const copies = (await opened(browser, "copies.html", "light")).page;
+		const kills = (await copies.textContent("#changes")).match(/[^.]*was killed/g) ?? [];
 		check("a daemon whose file was copied early is not taken for dead",
-			!(await copies.textContent("#changes")).includes("was killed"));
+			kills.length > 0 && kills.every((text) => text.includes("of node 4 crashed")));
 		await copies.close();
 		for (const name of ["short.html", "empty.html"])
 			await (await opened(browser, name, "dark")).page.close();
