@@ -72,10 +72,11 @@ promises_begin(struct daemon *d)
 		    "cannot be stored in a file: %s.  After a restart, it may take longer to "
 		    "become quorate.", strerror(-r));
 	else if (d->promises.is_blank && !d->promises.has_found)
-		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases by which "
-		    "this node has committed its vote, which is normal at the first start.  Its "
-		    "vote counts as soon as all nodes of the node list are present, or else when "
-		    "the extended failure timeout has passed once.");
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases that this "
+		    "node has granted, which is normal at the first start.  Other nodes might "
+		    "still count its vote.  To rule out a second quorum, the vote counts here "
+		    "only once all nodes of the node list are present, or those leases would "
+		    "have expired.");
 }
 
 static int

@@ -236,8 +236,9 @@ daemon_links_say(const struct daemon *d)
 	if ((config->links & (config->links - 1)) != 0)
 		(void) snprintf(mode, sizeof mode, " The link mode is %s.",
 		    modes[config_link_mode(config)]);
-	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "This is node %" PRIu64 " %s. The transport is %s, "
+	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "This is node %" PRIu64 " %s. It sends with %s, "
 	    "and the node list has %zu node%s.%s", config->node_id, places,
-	    config_transport_name(config), config->node_count, config->node_count == 1 ? "" : "s",
-	    mode);
+	    config->verbs ? "InfiniBand"
+	    : config->transport == CONFIG_TRANSPORT_UDP ? "UDP multicast" : "UDP unicast",
+	    config->node_count, config->node_count == 1 ? "" : "s", mode);
 }

@@ -52,8 +52,9 @@ evidence_add(struct text *line, const struct rule *one)
 		text_add(line, r->rule == TOTEM_RULE_OUTDATED ? " its config_version is "
 		    "%" PRIu64 ","
 		    : " config_version %" PRIu64 " is needed,", r->version);
-	text_add(line, " round trip %.1f ms, %" PRIu32 " %% of the probes lost",
-	    (double) r->round_trip_ns / (double) MS_NS, r->loss_percent);
+	if (r->round_trip_ns != 0)
+		text_add(line, " round trip %.2f ms,", (double) r->round_trip_ns / (double) MS_NS);
+	text_add(line, " %" PRIu32 " %% of the probes lost", r->loss_percent);
 	if (!one->is_refusal)
 		text_add(line, ", observed by node %" PRIu32, r->observer_id);
 	else if (r->rule == TOTEM_RULE_UNHEARD)
@@ -82,10 +83,9 @@ rules_log(struct observer *o)
 
 		if (one->is_refusal && !refusal_is_due(rules, one))
 			continue;
-		text_add(&line, one->is_refusal ? "Rule %s prevents node %" PRIu32 " from joining: "
-		    "%s."
-		    : "Rule %s excludes node %" PRIu32 ": %s.", totem_rule_name(one->reason.rule),
-		    one->node_id, totem_rule_text(one->reason.rule));
+		text_add(&line, "Node %" PRIu32 " %s: %s (rule %s).", one->node_id,
+		    one->is_refusal ? "cannot join" : "is excluded",
+		    totem_rule_text(one->reason.rule), totem_rule_name(one->reason.rule));
 		text_add(&line, " Evidence:");
 		evidence_add(&line, one);
 		observer_say(o, LOG_NOTICE, "%s.", line.str);

@@ -249,7 +249,7 @@ window(const struct page *page, const struct span *span)
 		return;
 	for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++)
 		all += grown(span, limits[i].count);
-	row_add(&row, "Window    %" PRIu64 " frames", span->now->count[COUNT_WINDOW]);
+	row_add(&row, "Window    %" PRIu64 " frames per token", span->now->count[COUNT_WINDOW]);
 	for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
 		uint64_t part = grown(span, limits[i].count);
 
@@ -261,7 +261,7 @@ window(const struct page *page, const struct span *span)
 		most += i < 2 ? part : 0;
 	}
 	if (comma[0] == ';')
-		row_add(&row, "; nothing limits it");
+		row_add(&row, "; sending is not limited");
 	row_end(page, &row, most * 10 > all ? STYLE_BAD : STYLE_PLAIN);
 }
 

@@ -177,10 +177,9 @@ START_TEST(each_exclusion_is_logged_with_its_rule)
 	    .loss_percent = 3 };
 
 	for (int i = 0; i < 2; i++)
-		ck_assert_str_eq(rule_line(TOTEM_TRACE_EXCLUDED, reason), "Rule missing-data "
-		    "excludes node 3: data packets do not reach it. Evidence: it lasted 9.0 s, "
-		    "the limit is "
-		    "8.0 s, round trip 2.0 ms, 3 % of the probes lost, "
+		ck_assert_str_eq(rule_line(TOTEM_TRACE_EXCLUDED, reason), "Node 3 is excluded: "
+		    "data packets do not reach it (rule missing-data). Evidence: it lasted 9.0 s, "
+		    "the limit is 8.0 s, round trip 2.00 ms, 3 % of the probes lost, "
 		    "observed by node 2.\n");
 }
 END_TEST
