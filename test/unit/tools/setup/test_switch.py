@@ -427,6 +427,39 @@ class Steps(unittest.TestCase):
             self.assertIn("All nodes run", world.switch(THEIRS))
             self.assertEqual("does not encrypt" in world.output.getvalue(), warns)
 
+    def test_way_back_keeps_the_encryption_that_the_file_asks_for(self):
+        kept = ["secauth: on", "crypto_cipher: aes128", "secauth: yes\ncrypto_cipher: aes256"]
+        lost = ["secauth: yes", "secauth: on # encrypt", 'secauth: "on"', "SECAUTH: on",
+                "secauth: On", "Crypto_Cipher: aes256"]
+        for lines, at in itertools.product(kept + lost, range(3)):
+            world = World(OURS)
+            for node in world.nodes:
+                node.keys += "totem.secauth (str) = on\n"
+                node.text += "totem {\n%s\n}\n" % (lines if node.id == at + 1 else kept[0])
+            if lines in lost:
+                self.refusal_check(world, THEIRS, f"n{at + 1} asks for encryption in a spelling")
+            else:
+                self.assertIn("All nodes run", world.switch(THEIRS))
+
+    def test_rollback_stops_no_pacemaker_that_elects_a_dc(self):
+        def controller(node):
+            if node.running == THEIRS or next(looks) > 6:
+                return real(node)
+            if not interruptions:
+                interruptions.append(node)
+                raise KeyboardInterrupt()
+            return "S_ELECTION"
+
+        def stop(node, action):
+            assert node.running == THEIRS or next(looks) > 6, "The probes would time out."
+            node.manages = node.has_score = False
+
+        world, real, looks, interruptions = World(THEIRS), Node.pacemaker_controller_do, \
+            itertools.count(), []
+        with patch.multiple(Node, pacemaker_controller_do=controller, pacemaker_service_do=stop):
+            self.assertIn("rolled back", world.switch(OURS))
+        self.assertTrue(world.is_on(THEIRS))
+
     def test_provider_that_the_daemons_read_differently(self):
         for goal, name in itertools.product(OTHER, (None, "corosync_ykd", "none", "testquorum")):
             world = World(OTHER[goal])

@@ -27,6 +27,8 @@ from .files import file_write, text_read
 
 SOURCE = "etc/apt/sources.list.d/corosync-switch.list"
 KEY = "etc/corosync/authkey"
+NO_REASON = ("It prints no reason, so see the system log. It needs crypto_hash beside "
+             "crypto_cipher, for example.")
 KEPT = "etc/apt/apt.conf.d/50corosync-switch"
 COLLECTED = OURS, THEIRS, debs.NEEDED
 PROGRAMS = "bin", "lib", "sbin", "usr/bin", "usr/lib", "usr/libexec", "usr/sbin"
@@ -133,7 +135,7 @@ class Store:
         done = self.daemon_run(side, "corosync", option)
         if done.returncode != 0:
             raise Failure(f"The daemon of {TITLES[side]} refuses the configuration:\n"
-                          + (done.stderr or done.stdout).strip())
+                          + ((done.stderr or done.stdout).strip() or NO_REASON))
         return done.stdout, done.stderr
 
     def _paths(self, side: str) -> list[Path]:

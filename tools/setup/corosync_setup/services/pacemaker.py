@@ -109,8 +109,10 @@ def actions(hosts: list[Host]) -> list[str]:
 
 
 def _actions_describe(now: Resources) -> list[str]:
-    return [f"Pacemaker is {each}."
-            for each in [*(f"fencing {node}" for node in sorted(now.unclean)), *now.actions]]
+    """Nodes are also unclean while Pacemaker starts, so that does not prove a fence."""
+    return [*(f"Pacemaker waits for {node} to join or to be fenced."
+              for node in sorted(now.unclean)),
+            *(f"Pacemaker is {each}." for each in now.actions)]
 
 
 def _stop_delay(hosts: list[Host], *final: str) -> Delay:

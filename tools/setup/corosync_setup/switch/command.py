@@ -37,7 +37,7 @@ def _services_await(hosts: list[Host]) -> None:
 
 
 def _release(run: Run, hosts: list[Host], side: str) -> None:
-    hosts = run.step("return the installed files to dpkg's control", hosts)
+    hosts = run.step("complete the installation of the packages", hosts)
     if any(call_all(hosts, "switch_release", side)):
         run.advice.append("The next upgrade by apt would bring the other daemon back. Remove "
                           "its source or pin from /etc/apt on all nodes.")
@@ -132,6 +132,9 @@ class Switch:
             active = [host for host in self.all if states[host][1]]
             maintenance.begin(run, [host for host in active if states[host][0]] or active)
             self.is_maintained = True
+        else:
+            maintenance.start_await(run, [host for host in wrong
+                                          if states[host][0] and states[host][1]])
         if side != self.journal.side:
             run.do(f"install the packages of {TITLES[side]}", self.all, ("switch_install", side))
         pacemaker.stop(run, [host for host in wrong if states[host][1]])

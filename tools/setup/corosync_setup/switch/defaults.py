@@ -40,7 +40,9 @@ def key_find(files: list[Settings]) -> str | None:
     if not lacking:
         return None
     if files[0].names_encryption:
-        raise _refusal(f"The key file is missing on {names(lacking)}. Copy it from another node.")
+        raise _refusal(f"The key file is missing on {names(lacking)}. " + (
+            f"Copy it from {holders[0].name}." if holders
+            else "Create it with corosync-keygen on one node, and copy it to the others."))
     return keys[holders[0]] if holders else secrets.token_hex(KEY_BYTES)
 
 
@@ -50,10 +52,31 @@ def _encrypts_by_default(banner: str) -> bool:
     return ciphers is not None and "none" not in ciphers[1].split()
 
 
+def _their_value(text: Text, key: str) -> str | None:
+    """For Corosync 3, keys are case-sensitive, and quotes and comments belong to the value."""
+    items = [item for item in text.find(f"totem.{key}") if item.name == key]
+    return text.value(items[-1]) if items else None
+
+
+def _theirs_encrypts(file: Settings, banner: str) -> bool:
+    text = Text(file.text)
+    if (cipher := _their_value(text, "crypto_cipher")) is not None:
+        return cipher != "none"
+    return _their_value(text, "secauth") == "on" or (
+        _encrypts_by_default(banner) and file.keys.get("totem.transport", "knet") == "knet")
+
+
+def encryption_check(file: Settings, their_banner: str) -> None:
+    """Refuses a way back that would end the encryption for which the file asks."""
+    if file.names_encryption and file.is_encrypted and not _theirs_encrypts(file, their_banner):
+        raise _refusal(f"The file of {file.host.name} asks for encryption in a spelling that the "
+                       "distribution's daemon ignores, so it would not encrypt. In the section "
+                       "totem, write exactly 'crypto_cipher: aes256' and 'crypto_hash: sha256' on "
+                       "all nodes, or none for both.")
+
+
 def encryption_remark(file: Settings, their_banner: str, goal: str) -> str | None:
-    theirs_encrypts = (_encrypts_by_default(their_banner)
-                       and file.keys.get("totem.transport", "knet") == "knet")
-    if file.names_encryption or not file.is_encrypted or theirs_encrypts:
+    if file.names_encryption or not file.is_encrypted or _theirs_encrypts(file, their_banner):
         return None
     if goal == OURS:
         return "Note: corosync.conf says nothing about encryption, so the new daemon encrypts."

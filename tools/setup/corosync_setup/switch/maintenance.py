@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 """Takes Pacemaker through a restart on all nodes, while its resources keep running."""
+from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree
 
@@ -19,20 +20,30 @@ def setting(cib: ElementTree.Element) -> str | None:
     return next((pair.get("value") for pair in cib.iterfind(MAINTENANCE)), None)
 
 
-def begin(run: Run, hosts: list[Host]) -> None:
+def _idle_await(hosts: list[Host], patience_s: int) -> None:
     """After an interruption the hosts may be in several partitions, so each one is asked."""
+    until(patience_s, "Pacemaker has not become idle", lambda: pacemaker.busy_controllers(
+        dict(zip(hosts, call_all(hosts, "pacemaker_controller")))))
+
+
+def begin(run: Run, hosts: list[Host]) -> None:
     hosts = run.step("begin Pacemaker's maintenance", hosts)
-
-    def busy() -> list[str]:
-        return pacemaker.busy_controllers(dict(zip(hosts, call_all(hosts, "pacemaker_controller"))))
-
-    until(pacemaker.PATIENCE_S, "Pacemaker has not become idle", busy)
+    _idle_await(hosts, pacemaker.PATIENCE_S)
     for host in hosts:
         if not pacemaker.in_maintenance(pacemaker.cib(host)):
             host.call("maintenance_set", "true")
         if managed := host.call("maintenance_managed"):
             raise Failure(f"Pacemaker manages {', '.join(managed)} in spite of the maintenance.")
-    until(pacemaker.PATIENCE_S, "Pacemaker has not become idle", busy)
+    _idle_await(hosts, pacemaker.PATIENCE_S)
+
+
+def start_await(run: Run, hosts: list[Host]) -> None:
+    """A new DC waits for the probes of a node that stops meanwhile, until they time out.
+
+    The rollback goes on anyway, because Pacemaker may be the reason for it.
+    """
+    with suppress(Failure):
+        _idle_await(run.step("wait until Pacemaker has started", hosts), PATIENCE_S)
 
 
 def restore(run: Run, hosts: dict[int, Host], saved: dict[int, Any]) -> None:

@@ -175,14 +175,16 @@ class Survey:
         self.key = defaults.key_find([*self.files.values()])
         for text in {file.text for file in self.files.values()}:
             self.changes_provider |= defaults.provider_check(self.options, text)
+        their_banner = self.local.call("switch_features", THEIRS)
+        for file in self.files.values() if self.goal == THEIRS else []:
+            defaults.encryption_check(file, their_banner)
         # A rollback needs the other daemon to start as well.
         remarks = {side: call_all(self.all, "switch_test", side) for side in OTHER}
         self._watchdog_check(remarks[OURS])
         for line in remarks[OURS][0].splitlines() if self.goal == OURS else []:
             say(f"    {line}")
         versions = {side: self.local.call("switch_versions", side)["corosync"] for side in OTHER}
-        if remark := defaults.encryption_remark(own, self.local.call("switch_features", THEIRS),
-                                                self.goal):
+        if remark := defaults.encryption_remark(own, their_banner, self.goal):
             say(remark)
         if self.knet_start_s() > 5 and own.keys.get("totem.transport", "knet") == "knet":
             say("Note: With this token timeout, the distribution's daemon may need "
