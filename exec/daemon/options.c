@@ -68,6 +68,8 @@ options_version(FILE *to)
 	    "Copyright (c) 2026 The cluster executive authors\n\n"
 	    "Built-in features: systemd vqsim\n"
 	    "Available crypto models: nss\n"
+	    "Available crypto ciphers: none aes256 aes192 aes128\n"
+	    "Available crypto hashes: none md5 sha1 sha256 sha384 sha512\n"
 	    "Available compression models:\n"
 	    "Compatible with programs for version '" GENERATION "'\n", to);
 }

@@ -176,7 +176,7 @@ say_departures(struct observer *o, const struct totem_configuration *config)
 		    is_heard ? NOT_ANSWERING : cause_text(left->how));
 		if (is_heard)
 			text_add(&heard, " %" PRIu32, left->node_id);
-		if (left->silent_ns != 0)
+		if (left->silent_ns != 0 && !is_heard)
 			text_add(&line, ", detected %.1f ms after its last packet",
 			    (double) left->silent_ns / (double) MS_NS);
 		text_add(&line, "). ");

@@ -81,6 +81,8 @@ rules_log(struct observer *o)
 		const struct rule *one = &rules->waiting[i];
 		struct text line = TEXT_NEW(LINE_BYTES);
 
+		if (one->reason.rule == TOTEM_RULE_LEAVE)	/* "has left cleanly" says it all */
+			continue;
 		if (one->is_refusal && !refusal_is_due(rules, one))
 			continue;
 		text_add(&line, "Node %" PRIu32 " %s: %s (rule %s).", one->node_id,

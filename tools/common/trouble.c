@@ -16,7 +16,7 @@ trouble_advice(cs_error_t error)
 	switch ((int) error) {
 	case CS_ERR_LIBRARY:
 		return "no daemon answers: start corosync, or see its log if it runs (it may still "
-		    "wait for its address); COROSYNC_INSTANCE says which one is asked";
+		    "wait for its address); if it has a name, set COROSYNC_INSTANCE";
 	case CS_ERR_VERSION:
 		return "Corosync 3 is running here instead of the cluster executive, and only its "
 		    "own tools and libraries can connect to it";

@@ -89,7 +89,8 @@ packaged=$(sed -n '1s/.*(\(.*\)-.*/\1/p' "$top/debian/changelog")
 check "corosync -v has the version of the packages" \
 	said "^Corosync Cluster Engine, version '$packaged'$"
 check "corosync -v has a version that crmsh can read" said "version '3[.0-9]*'"
-for line in "Built-in features" "Available crypto models" "Available compression models"; do
+for line in "Built-in features" "Available crypto models" "Available crypto ciphers" \
+    "Available crypto hashes" "Available compression models"; do
 	check "corosync -v has the line $line" said "^$line:"
 done
 check "help" status 0 --help

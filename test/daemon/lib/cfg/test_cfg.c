@@ -406,7 +406,7 @@ START_TEST(cfgtool_errors)
 	ck_assert_int_eq(tool("-s", out, sizeof out), 1);
 	ck_assert_str_eq(out, "Could not initialize corosync configuration API error 2 "
 	    "(CS_ERR_LIBRARY): no daemon answers: start corosync, or see its log if it runs (it "
-	    "may still wait for its address); COROSYNC_INSTANCE says which one is asked\n");
+	    "may still wait for its address); if it has a name, set COROSYNC_INSTANCE\n");
 	ck_assert_ptr_nonnull(strstr(trouble_advice(CS_ERR_ACCESS), "run it as root"));
 	ck_assert_ptr_nonnull(strstr(trouble_advice(CS_ERR_TRY_AGAIN), "try again"));
 	ck_assert_str_eq(trouble_advice(CS_ERR_EXIST), "");

@@ -130,7 +130,7 @@ START_TEST(a_node_that_is_heard_is_not_called_silent)
 {
 	silent_node_leaves(SEC_NS / 4, SEC_NS / 4);
 	ck_assert_ptr_nonnull(strstr(log_text, "new configuration: node 3 (replies lost).\n"));
-	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (replies lost, detected 250.0 ms"));
+	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (replies lost)."));
 	ck_assert_ptr_nonnull(strstr(log_text, "this node's probes did not: 3. Packets"));
 	ck_assert_ptr_null(strstr(log_text, "unresponsive"));
 }
