@@ -180,8 +180,9 @@ def _of_quorum(picture: Picture, is_future: bool) -> Iterator[Danger]:
                                            "programs would have to wait for it"))
         state = f"would have no quorum, so {future}" if is_future else (
             f"have no quorum, so {present}")
-        yield Danger("no quorum", f"The running nodes {state}. Start the missing "
-                     "nodes" + ", and repair the quorum device" * bool(rules.device)
+        yield Danger("no quorum", f"The running nodes {state}. "
+                     + ("More nodes must run" if is_future else "Start the missing nodes")
+                     + ", and repair the quorum device" * bool(rules.device)
                      + ", and check the witness" * rules.has_witness + ".", Check.QUORUM,
                      stops_resources=picture.has_resources)
     told = rules.allows_two_sides

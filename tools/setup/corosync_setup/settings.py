@@ -112,6 +112,16 @@ class Node:
         return ["node {", *(f"\t{key}: {value}" for key, value in self.keys.items()), "}"]
 
 
+def nodes_parse(text: str | bytes) -> list[Node]:
+    """Reads a JSON list of the keys of nodes.  Raises ValueError for anything else."""
+    try:
+        return [Node({"nodeid": str(int(entry["nodeid"])),
+                      **{key: str(value) for key, value in entry.items() if key != "nodeid"}})
+                for entry in json.loads(text)]
+    except (TypeError, LookupError, OverflowError, RecursionError) as error:
+        raise ValueError(error) from None
+
+
 class Settings:
     """Holds a text that the daemon of a host accepts, and the keys that all nodes share.
 

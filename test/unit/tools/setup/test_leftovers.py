@@ -86,10 +86,10 @@ class Commands(unittest.TestCase):
 
         host, status = MagicMock(call=call), MagicMock(unmanaged=lambda node: reported)
         names = []
-        for check, last in ((leftovers.removal_check, is_vacated),
-                            (leftovers.stop_check, Options(accepted=accepted))):
+        for check, *rest in ((leftovers.removal_check, is_vacated),
+                             (leftovers.stop_check, 3, status, Options(accepted=accepted))):
             try:
-                names.append(check(host, 3, status, last))
+                names.append(check(host, *rest))
             except Failure as error:
                 names.append(str(error).partition("--accept ")[2].split()[0])
         return names
@@ -105,7 +105,7 @@ class Commands(unittest.TestCase):
                 ({"found": {"db": ""}, "accepted": [Check.SECOND_COPY]}, [failed, None]),
                 ({"found": Failure("Why.")}, [failed, None]),
                 ({"found": {"db": ""}, "state": "active"}, [None, None]),
-                ({"found": {"db": ""}, "reported": ["db:0"]}, [None, None]),
+                ({"found": {"db": ""}, "reported": ["db:0"]}, [failed, None]),
                 ({"found": {"db": "Why."}, "is_vacated": True}, [None, None])):
             self.assertEqual(self.refusals(**facts), expected, facts)
 

@@ -177,7 +177,8 @@ class Remedies(unittest.TestCase):
             machine.name = "n1"
             known.connect().named.return_value = {1: machine}
             known.connect().found = {1: Mock(fencing=lambda: Fencing(installed))}
-            with patch.multiple(service, Cluster=lambda _: known, Plan=Mock(),
+            with patch.multiple(service, Cluster=lambda _: known,
+                                Plan=lambda *_: Mock(**{"workload.resources": None}),
                                 Join=lambda *_: Mock(managers=managers)), \
                     redirect_stdout(io.StringIO()) as output:
                 service.start(Options(), Run(False))

@@ -121,7 +121,8 @@ class Pair:
                 patch.multiple(fencing, SBD_FILES=[], SYSTEMD=home, CIB_FILE=f"{home}/none"):
             for name in "corosync.conf", "authkey":
                 Path(home, name).write_text(self.file.text)
-            survey._take(Mock(file=Path(home, "corosync.conf")), "salt", 600, False, True)
+            survey._take(Mock(file=Path(home, "corosync.conf"), directory=Path(home)), "salt", 600,
+                         False, True)
         return output.getvalue().encode().splitlines()
 
     def whole_report(self, sent: dict[int, list[bytes]]) -> verdict.Report:

@@ -20,7 +20,7 @@ from typing import Any, Callable
 
 from .. import Failure
 from ..common import delays, probe, remarks
-from ..common.constants import STATE_DIRECTORY
+from ..common.constants import REMOVAL_FILE, STATE_DIRECTORY
 from ..common.edit import Text
 from ..common.programs import must
 from ..common.protocol import NOT_INSTALLED, SURVEY_MARK, UNREADABLE
@@ -92,6 +92,9 @@ class Survey:
 
     def switch(self) -> None:
         self.tell("switch", 0, "")
+
+    def removal(self) -> None:
+        self.tell("removal", 0, text_read(self.agent.directory / REMOVAL_FILE) or "")
 
     def proxmox(self) -> None:
         self.tell("proxmox", 0, "")
@@ -210,6 +213,7 @@ def _take(agent: Agent, salt: str, seconds: float, with_records: bool, with_fail
     applies = {When.ALWAYS: True, When.STATUS: is_status, When.FAILOVER: with_failover,
                When.RECORDS: with_records, When.FORECAST: with_records or with_failover,
                When.SWITCH: os.path.exists(f"/{HOME}/journal"),
+               When.REMOVAL: is_status and os.path.lexists(agent.directory / REMOVAL_FILE),
                # A look into that directory would hang with pmxcfs.
                When.PROXMOX: "pve" in os.listdir("/etc")}
     asked = [name for name, question in QUESTIONS.items() if applies[question.when]]

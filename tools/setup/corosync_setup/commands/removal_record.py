@@ -11,17 +11,14 @@ from .. import Failure
 from ..common.constants import REMOVAL_FILE
 from ..host import Host
 from ..run import Run
-from ..settings import Node
+from ..settings import Node, nodes_parse
 
 
 def read(host: Host) -> list[Node]:
     data = host.call("key_read", REMOVAL_FILE)
     try:
-        entries = [] if data is None else json.loads(bytes.fromhex(data))
-        return [Node({"nodeid": str(int(entry["nodeid"])),
-                      **{key: str(value) for key, value in entry.items() if key != "nodeid"}})
-                for entry in entries]
-    except (ValueError, TypeError, LookupError, OverflowError, RecursionError):
+        return [] if data is None else nodes_parse(bytes.fromhex(data))
+    except ValueError:
         raise Failure(f"The file {REMOVAL_FILE} beside corosync.conf on {host.name} is damaged. "
                       "Delete it, and run 'corosync-setup key'.") from None
 

@@ -147,7 +147,7 @@ def nodes_remove(cluster: Cluster, nodes: list[Node], run: Run, is_recorded: boo
         # A machine that has lost its corosync.conf gets no Leave, but may still run resources.
         if not options.accepts(Check.FAILED_SERVICE):
             for number in reached.keys() - leavers.keys():
-                leftovers.removal_check(reached[number], number, plan.workload.resources, False)
+                leftovers.removal_check(reached[number], is_vacated=False)
     # An interrupted change of the key may have left different keys, which only a new one repairs.
     loads = [] if is_loaded and file.has_key_file else [load]
     plan.check(leave, *loads, *[rotation] * file.has_key_file)

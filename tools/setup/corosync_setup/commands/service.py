@@ -9,7 +9,7 @@ from ..cluster import Cluster
 from ..common.checks import Check, Refusal, offer
 from ..options import Commands, Options
 from ..run import Run, names, say
-from ..services import leftovers, pacemaker
+from ..services import leftovers
 from ..steps.join import Join
 from ..steps.leave import Leave
 from ..steps.plan import Plan
@@ -29,7 +29,6 @@ def stop(options: Options, run: Run) -> str:
     cluster = Cluster(options).connect()
     chosen, plan = cluster.named(), Plan(cluster, run)
     say("Step: check that the cluster can run without these nodes.")
-    staying = {n: host for n, host in plan.members(plan.present).items() if n not in chosen}
     ends_all = plan.present.has_quorum and chosen.keys() >= set(plan.present.members)
     steps = [Leave({number: host}, is_judged=not ends_all) for number, host in chosen.items()]
     for number, host in () if ends_all else chosen.items():
@@ -46,12 +45,10 @@ def stop(options: Options, run: Run) -> str:
         say(f"Warning: {error}")
     cluster.members_note(run)
     # All Pacemakers stop together, so that no resource moves twice.
-    Leave(chosen).prepare(plan)
-    is_futile = (options.accepts(Check.BUSY_PACEMAKER)
-                 and not pacemaker.has_controller([*staying.values()]))
-    if staying and not is_futile:
-        with _resumable(options, "stop"):
-            plan.workload.recovery_await(run, staying, is_whole=False)
+    together = Leave(chosen)
+    together.prepare(plan)
+    with _resumable(options, "stop"):
+        together.takeover_await(plan)
     for step in steps:
         plan.confirm(step)
         step.act(plan)
@@ -67,6 +64,11 @@ def start(options: Options, run: Run) -> str:
     plan.check(step := Join(plan, chosen))
     with _resumable(options, "start"):
         plan.do(step)
+    run.keep()
+    resources = plan.workload.resources if step.managers and not run.dry else None
+    if resources and (failures := resources.failed_starts(chosen)):
+        raise Failure("\n".join([f"The cluster's services run on {names([*chosen.values()])}.",
+                                 *failures]))
     unused = [host for number, host in chosen.items() if number not in step.managers
               and (facts := cluster.found[number].fencing()) and facts.installed and not facts.runs]
     if unused:

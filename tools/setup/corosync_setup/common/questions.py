@@ -26,6 +26,7 @@ class When(Enum):
     RECORDS = auto()        # status reads the flight records of this host
     FORECAST = auto()       # either of these two
     SWITCH = auto()         # the host has the journal of a switch
+    REMOVAL = auto()        # the host has the record of a removal
     PROXMOX = auto()        # the host is a node of Proxmox
 
 
@@ -158,6 +159,7 @@ QUESTIONS: dict[str, Question] = {
     "space": Question(Method("space"), _any_text, "the state directory",
                       when=When.STATUS, is_optional=True),
     "switch": Question(Method("switch"), _any_text, "the switch", when=When.SWITCH),
+    "removal": Question(Method("removal"), _any_text, "the removal", when=When.REMOVAL),
     "proxmox": Question(Method("proxmox"), _any_text, "Proxmox", when=When.PROXMOX),
     "forecast": Question(Method("forecast"), lambda reply: json_read(reply.text, dict) or None,
                          "quorum", when=When.FORECAST),

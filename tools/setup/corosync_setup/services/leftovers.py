@@ -11,8 +11,7 @@ from .resources import Resources
 REMEDY = "Start Pacemaker there, or reboot that machine."
 
 
-def _find(host: Host, number: int, status: Resources | None) -> dict[str, str]:
-    """Omits the resources that the other nodes report there, which have their own check."""
+def _find(host: Host) -> dict[str, str]:
     if not pacemaker.has_ended(host):
         return {}
     try:
@@ -21,6 +20,11 @@ def _find(host: Host, number: int, status: Resources | None) -> dict[str, str]:
         raise
     except Failure as error:
         return {"the resources": str(error)}
+    return found
+
+
+def _unreported(found: dict[str, str], number: int, status: Resources | None) -> dict[str, str]:
+    """Omits the resources that the other nodes report there, which the same check covers."""
     reported = status.unmanaged(status.names.get(str(number), "")) if status else []
     known = {name.partition(":")[0] for name in reported}
     return {name: state for name, state in found.items() if name.partition(":")[0] not in known}
@@ -37,12 +41,12 @@ def _failure_refuse(host: Host, unit: str, harm: str) -> None:
                   f"{REMEDY} If nothing runs there, use {offer(Check.FAILED_SERVICE)}.")
 
 
-def removal_check(host: Host, number: int, status: Resources | None, is_vacated: bool) -> None:
+def removal_check(host: Host, is_vacated: bool) -> None:
     """`is_vacated`: the command has stopped a Pacemaker that knew all resources of the node."""
     harm = "After the removal, Pacemaker could start a second copy on another node."
     for unit in host.call("leftovers_failed_units"):
         _failure_refuse(host, unit, harm)
-    if is_vacated or not (found := _find(host, number, status)):
+    if is_vacated or not (found := _find(host)):
         return
     name = next(iter(found))
     text = _running_text(host, found) or (f"Pacemaker is down on {host.name}, and the state of "
@@ -57,7 +61,7 @@ def stop_check(host: Host, number: int, status: Resources | None, options: Optio
         if "pacemaker" in host.call("leftovers_failed_units"):
             _failure_refuse(host, "pacemaker", "This command would not stop them.")
     if not options.accepts(Check.SECOND_COPY):
-        if text := _running_text(host, _find(host, number, status)):
+        if text := _running_text(host, _unreported(_find(host), number, status)):
             raise Refusal(Check.SECOND_COPY, f"{text} This command would not stop them, and "
                           "Pacemaker could start a second copy on another node. Start Pacemaker "
                           "there, and end any maintenance. To leave them running, use "

@@ -210,6 +210,14 @@ class Resources(Status):
         return {name: text for name, text in self.unrecovered(before).items()
                 if not self.all[name].running or self.lacks_promotion(name, before)}
 
+    def failed_starts(self, numbers: Collection[int]) -> list[str]:
+        """Describes each resource that has failed on one of these nodes, and runs nowhere."""
+        nodes = self.names_of(numbers)
+        return [f"The resource {name} has failed on {listed(each.failed)}, and runs on no node. "
+                f"{CLEANUP}{name}" for name, each in self.all.items()
+                if each.configured and not each.is_fence_device
+                and each.failed & nodes and not each.running]
+
     def lacks_promotion(self, name: str, before: Resources) -> bool:
         new = self._find(name)
         return bool(before.all[name].promoted and new.may_promote and not new.promoted)

@@ -18,7 +18,7 @@ from ..findings import TOO_SLOW, Findings, best, library_problems
 from ..forecast import Forecast
 from ..options import Options
 from ..picture import picture_make
-from ..settings import OWN_KEYS, WITNESS, Node, Settings
+from ..settings import OWN_KEYS, WITNESS, Node, Settings, nodes_parse
 from . import proxmox, remarks, unloaded
 from .pacemaker import Pacemaker
 from .unchecked import MORE_TIME, Unchecked, is_foreign, name_problems
@@ -458,7 +458,20 @@ class Verdict:
         return {"status": "unknown", "problems": [f"No daemon has reported its members{why}",
                                                   *self.problems, *self._host_gaps()]}
 
+    def _removal_check(self) -> None:
+        """A removal that has changed no file is ignored."""
+        names: set[str] = set()
+        for each in self.found.values():
+            with suppress(ValueError):
+                names.update(node.names[0] for node in nodes_parse(each.text("removal"))
+                             if each.file and not each.file.has(node))
+        if names:
+            self.problems.append(f"The removal of {some(sorted(names))} is not finished, so the "
+                                 "old key may still be valid. Before anything else, run: "
+                                 + self.line("remove", *sorted(names)))
+
     def report(self) -> Report:
+        self._removal_check()
         if any("switch" in each.answers for each in self.found.values()):
             self.problems.append("A switch is not finished. When all nodes are up, run "
                                  f"'/{HOME}/corosync-setup switch', or the same with --back.")

@@ -35,8 +35,8 @@ class FinalLeave(Leave):
                          ) -> None:
         """The other nodes know of an outstanding fence only while their Pacemaker runs."""
         if self.is_judged and not plan.options.accepts(Check.FAILED_SERVICE):
-            for number, host in hosts.items():
-                leftovers.removal_check(host, number, plan.workload.resources, host in settled)
+            for host in hosts.values():
+                leftovers.removal_check(host, host in settled)
 
     def _others_check(self, plan: Plan) -> None:
         """A Pacemaker that is stopping cannot be told of the removal, and may start again."""
@@ -67,6 +67,8 @@ class FinalLeave(Leave):
         if not plan.run.dry:
             self._leftovers_check(plan, {number: host for number, host in self.hosts.items()
                                          if number in self.unstopped or host in managers}, settled)
+        if self.is_judged and any(host in managers for host in plan.members(plan.present).values()):
+            self.takeover_await(plan)
         # A reload that is interrupted may still end the daemon there.
         plan.run.way_back += [(host, "service", ("start",)) for host in self.hosts.values()
                               if host.active and self.is_judged and not plan.run.dry]

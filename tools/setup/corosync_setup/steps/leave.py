@@ -122,6 +122,15 @@ class Leave(Step):
         except Unreachable as error:
             raise Failure(f"{error}\n{MAYBE_FENCED}") from None
 
+    def takeover_await(self, plan: Plan) -> None:
+        """Fails, while a rollback is still possible, if a resource starts on no other node."""
+        staying = {number: host for number, host in plan.members(plan.present).items()
+                   if number not in self.numbers}
+        is_futile = (plan.options.accepts(Check.BUSY_PACEMAKER)
+                     and not pacemaker.has_controller([*staying.values()]))
+        if staying and not is_futile:
+            plan.workload.recovery_await(plan.run, staying, is_whole=False)
+
     def act(self, plan: Plan) -> None:
         assert self in plan.confirmed
         with units.stop_watched(self.watched):
