@@ -112,7 +112,9 @@ both_programs=(corosync-{cfgtool,cmapctl,cpgtool,objctl,quorumtool}
 # Several tests share this build, so it has the targets of all.
 latest_provide()
 {
-	release_provide old "$latest" "${both_programs[@]}" corosync lastword \
+	local modules=()
+	[ ! -e "$BUILD/libcorosync_verbs.la" ] || modules=(libcorosync_verbs.la)
+	release_provide old "$latest" "${both_programs[@]}" "${modules[@]}" corosync lastword \
 	    corosync-{fplay,keygen} {cfg,cmap,cpg,quorum,sam,votequorum}.la \
 	    test/cluster/{counter.so,toy.la}
 }
