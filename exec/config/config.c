@@ -282,18 +282,6 @@ key_line_note(struct reading *in, const struct config_key *key, const struct con
 	*line = event->line;
 }
 
-/* Corosync 3 ignores ringnumber, so that key must not make up for an invalid linknumber
- * before it. */
-static bool
-hides_link_number(const struct reading *in, const struct config_key *key)
-{
-	const struct config_key *linknumber = config_key_find("totem.interface", "linknumber");
-
-	if (key != config_key_find("totem.interface", "ringnumber"))
-		return false;
-	return in->key_line[linknumber - config_keys] != 0 && in->link->number >= CONFIG_LINKS_MAX;
-}
-
 static int
 on_event(void *host, const struct config_event *event)
 {
@@ -344,10 +332,9 @@ on_event(void *host, const struct config_event *event)
 	if (key == config_key_find("logging", "logfile"))
 		in->config->log.has_logfile_line = true;
 	if (in->link != nullptr && strcmp(key->section, "totem.interface") == 0)
-		in->link->has_settings |= strstr(key->key, "number") == nullptr
-		    || hides_link_number(in, key);
+		in->link->has_settings |= strstr(key->key, "number") == nullptr;
 	base = key_base(in, key);
-	if (base != nullptr && !hides_link_number(in, key))
+	if (base != nullptr)
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);
 	if (strcmp(key->section, "uidgid") == 0)
 		rights_apply(in);
