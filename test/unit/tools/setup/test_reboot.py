@@ -158,7 +158,7 @@ class Computer:
     def _drbd(self) -> dict[str, str]:
         return {}
 
-    _restart_lockspaces = _drbd
+    _restart_lockspaces = _leftovers_failed_units = _drbd
 
     def _reboot_casualties(self, pids: list[int]) -> list[str]:
         return ["run-1.service"] * (self.number == 2)

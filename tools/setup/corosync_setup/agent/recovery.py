@@ -174,7 +174,10 @@ class Review:
     def _node_faults(self, now: Status) -> Iterator[str]:
         if self.own not in now.online | now.unclean:
             yield "Pacemaker runs on {}, but has not brought that node online, or is stopping."
-        if now.unclean:
+        if now.unclean and not self.options.fences:
+            yield (f"Pacemaker has lost {listed(now.unclean)}, and fencing is off, so resources "
+                   "may run both there and on another node. Power it off, or stop them there.")
+        elif now.unclean:
             yield (f"Pacemaker has not fenced {listed(now.unclean)} yet, and recovers no resource "
                    "from there until then. If that lasts, run: stonith_admin --history '*'")
         remote = now.remote.intersection(each.get("id") for each, _ in primitives(self.cib))

@@ -34,6 +34,9 @@ def stop(options: Options, run: Run) -> str:
     for number, host in () if ends_all else chosen.items():
         leftovers.stop_check(host, number, plan.workload.resources, options)
     plan.check(*steps)
+    together = Leave(chosen)
+    if not ends_all:
+        together.takeover_check(plan)
     if ends_all and not options.accepts(Check.WHOLE_CLUSTER):
         raise Refusal(Check.WHOLE_CLUSTER,
                       "This would stop the whole cluster, with all its resources. Nothing was "
@@ -45,7 +48,6 @@ def stop(options: Options, run: Run) -> str:
         say(f"Warning: {error}")
     cluster.members_note(run)
     # All Pacemakers stop together, so that no resource moves twice.
-    together = Leave(chosen)
     together.prepare(plan)
     with _resumable(options, "stop"):
         together.takeover_await(plan)

@@ -70,7 +70,7 @@ class Check(Enum):
     REMOTE_CONNECTION = OVERRIDABLE, {"restart", "upgrade"}, (
         "Pacemaker would lose an unmanaged connection to a remote node.")
     UNFENCED = OVERRIDABLE, {"remove"}, "Pacemaker has yet to fence the node."
-    FAILED_SERVICE = OVERRIDABLE, {"remove", "stop"}, (
+    FAILED_SERVICE = OVERRIDABLE, LEAVE, (
         "Pacemaker has failed or is down on the node, and resources may still run there.")
     STOPPING_PACEMAKER = OVERRIDABLE, {"remove"}, "Pacemaker is stopping on another node."
     STARTUP_FENCING = OVERRIDABLE, ALL, "Pacemaker would fence a stopped node."

@@ -55,6 +55,13 @@ def removal_check(host: Host, is_vacated: bool) -> None:
                   f"{offer(Check.FAILED_SERVICE)}.")
 
 
+def member_check(host: Host, options: Options) -> None:
+    """The subdaemons outlive pacemakerd, and do not leave cleanly when corosync stops."""
+    if not options.accepts(Check.FAILED_SERVICE):
+        if "pacemaker" in host.call("leftovers_failed_units"):
+            _failure_refuse(host, "pacemaker", "The node could be fenced when corosync stops.")
+
+
 def stop_check(host: Host, number: int, status: Resources | None, options: Options) -> None:
     """A stopped node can still be fenced, so an unknown state is no reason to refuse."""
     if not options.accepts(Check.FAILED_SERVICE):

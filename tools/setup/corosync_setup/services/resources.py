@@ -51,8 +51,8 @@ class Resources(Status):
             if kind == "remove" and node in self.unclean:
                 yield Danger(f"unfenced {node}", f"Pacemaker has not fenced {node} yet, or is "
                              "still starting. If resources run there, it could start a second copy "
-                             "after the removal. Wait until crm_mon no longer shows the node as "
-                             f"UNCLEAN. If the machine is off, use {offer(Check.UNFENCED)}.",
+                             "after the removal. With quorum, wait until crm_mon no longer shows "
+                             f"it as UNCLEAN. If the machine is off, use {offer(Check.UNFENCED)}.",
                              Check.UNFENCED)
             is_managed_elsewhere = node in self.maintained and not self.in_maintenance
             if kind == "restart" and is_managed_elsewhere:
@@ -217,6 +217,11 @@ class Resources(Status):
                 f"{CLEANUP}{name}" for name, each in self.all.items()
                 if each.configured and not each.is_fence_device
                 and each.failed & nodes and not each.running]
+
+    def new_failures(self, before: Resources) -> list[str]:
+        return [f"The resource {name} has meanwhile failed on {listed(nodes)}, and can no longer "
+                f"move there. {CLEANUP}{name}" for name, each in self.all.items()
+                if (nodes := each.failed - before._find(name).failed)]
 
     def lacks_promotion(self, name: str, before: Resources) -> bool:
         new = self._find(name)

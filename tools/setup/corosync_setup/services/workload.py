@@ -208,7 +208,7 @@ class Workload:
                     and now.all[name].is_managed and not now.all[name].is_fence_device]:
             return Delay(pacemaker.PATIENCE_S if any(map(now.may_be_promoted, down))
                          else GIVEN_UP_S, [outages[name] for name in down])
-        for text in outages.values():
+        for text in [*outages.values(), *(now.new_failures(before) if is_whole else [])]:
             say(f"Warning: {text}")
         self.resources, self.observer = now, coordinator
         if is_whole:

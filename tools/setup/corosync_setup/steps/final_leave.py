@@ -54,6 +54,8 @@ class FinalLeave(Leave):
         if self.is_judged and not plan.options.accepts(Check.STOPPING_PACEMAKER):
             self._others_check(plan)
         super().check(plan, before)
+        if self.is_judged:
+            self.takeover_check(plan)
 
     def _quorum_dangers(self, plan: Plan, before: Picture, after: Picture) -> list[Danger]:
         return []

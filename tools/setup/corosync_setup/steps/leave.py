@@ -4,11 +4,11 @@
 from typing import Mapping
 
 from .. import Failure, fallback, witness_state
-from ..common.checks import Check, Refusal
+from ..common.checks import Check, Refusal, offer
 from ..common.quorum import DEVICE, WITNESS
 from ..host import Host, Unreachable
 from ..judge import Danger, Picture, triggered_by_leave
-from ..services import drbd, pacemaker, units
+from ..services import drbd, leftovers, pacemaker, units
 from ..services.resources import MANAGE_FIRST
 from ..settings import Settings
 from .plan import Plan, Step
@@ -71,8 +71,10 @@ class Leave(Step):
     def check(self, plan: Plan, before: Picture) -> None:
         if self.is_judged:
             plan.rest_await()
-        for host in self.hosts.values():
+        for number, host in self.hosts.items():
             _harm_check(host)
+            if self.is_judged and number in before.members:
+                leftovers.member_check(host, plan.options)
         if self.kind not in ("restart", "reboot"):
             self.watched = units.restarters_warn(self.hosts.values())
 
@@ -121,6 +123,19 @@ class Leave(Step):
             pacemaker.vacate(plan.run, list(self.hosts.values()))
         except Unreachable as error:
             raise Failure(f"{error}\n{MAYBE_FENCED}") from None
+
+    def takeover_check(self, plan: Plan) -> None:
+        """An interrupted command may have stopped Pacemaker there, and not seen the outcome."""
+        check, now = Check.LAST_INSTANCE, plan.workload.resources
+        if not now or plan.options.accepts(check):
+            return
+        stopped = [host.name for number, host in self.hosts.items()
+                   if str(number) in now.names and not now.is_online(number)]
+        if stopped and (failures := now.failed_starts(plan.present.members)):
+            raise Refusal(check, "\n".join([
+                *failures, f"It may be able to run only on {', '.join(stopped)}. To try that, run: "
+                + plan.options.line("start", *stopped),
+                f"Nothing was changed. {offer(check)} leaves the resource stopped."]))
 
     def takeover_await(self, plan: Plan) -> None:
         """Fails, while a rollback is still possible, if a resource starts on no other node."""
