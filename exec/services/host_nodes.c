@@ -119,15 +119,6 @@ is_heard(const struct engines *set, uint32_t node_id, uint32_t link)
 	return (heard >> link & 1) != 0;
 }
 
-/* A node outside our ring is probed while it is heard, also if either side refuses to merge. */
-static bool
-answers_probes(const struct engines *set, uint32_t node_id)
-{
-	const uint64_t asked_ns = totem_peer(set->config.totem, node_id).asked_ns;
-
-	return asked_ns == 0 || shell_now_ns() < asked_ns + HEARD_NS;
-}
-
 /* What the ring and the network know of a link to a node. */
 static void
 state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
@@ -142,8 +133,10 @@ state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
 	if (info->node_id == set->config.config->node_id) {
 		info->connected = info->tx_connected = info->rx_connected = true;
 	} else if (path.state == TOTEM_PATH_NONE) {
+		/* Such a node is probed while it is heard, also if either side refuses to merge. */
 		info->rx_connected = is_heard(set, info->node_id, link);
-		info->tx_connected = info->rx_connected && answers_probes(set, info->node_id);
+		info->tx_connected = info->rx_connected
+		    && !totem_peer(set->config.totem, info->node_id).ignores_probes;
 		info->connected = info->tx_connected;
 	} else {
 		info->tx_connected = path.state == TOTEM_PATH_UP;

@@ -108,14 +108,16 @@ struct totem_peer
 totem_peer(const struct totem *t, uint32_t node_id)
 {
 	const uint32_t slot = peer_slot(t, node_id);
+	uint64_t owed_ns;
 
 	if (slot == NO_SLOT)
 		return (struct totem_peer) { .is_known = false };
+	owed_ns = t->peer[slot].paths.answers.owed_ns;
 	return (struct totem_peer) {
 		.is_known = true,
 		.has_ended = t->peer[slot].ended,
+		.ignores_probes = owed_ns != 0 && t->now_ns >= owed_ns + HEARD_LATELY_NS,
 		.bridge = t->peer[slot].paths.bridge.told,
-		.asked_ns = t->peer[slot].paths.answers.owed_ns,
 		.round_trips = t->peer[slot].paths.round_trips,
 		.health = t->peer[slot].score.shown,
 	};

@@ -59,13 +59,14 @@ path_translate(const struct totem *totem, uint32_t node_id, uint32_t link)
 	return path;
 }
 
-/* `has_ended` has moved to the place of `has_links`. */
+/* `has_ended` has moved to the place of `has_links`, and `ignores_probes` has taken its own. */
 static struct totem_peer
 peer_translate(const struct totem *totem, uint32_t node_id)
 {
 	struct totem_peer peer = totem_peer(totem, node_id);
 
 	peer.has_links = peer.has_ended;
+	peer.has_ended = false;
 	return peer;
 }
 #endif
