@@ -51,6 +51,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 	story_pauses_text(story, &pauses, &out);
 	story_pauses_text(story, &stalls, &out);
 	story_remarks(story, &out);
+	(void) fflush(stdout);	/* Both streams may go to one file. */
 	(void) fprintf(json ? stderr : stdout, "%.*s", (int) (out.at - buffer), buffer);
 	return fflush(stdout) == 0 && ferror(stdout) == 0;
 }
